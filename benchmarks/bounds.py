@@ -21,7 +21,8 @@ The kind `respelled` has the bugs in `benchmarks/cases/deep`, as written and aft
 `spellings.py`. `--kind held-out respelled` rewrites the held-out bugs too.
 
 The kinds `restated` and `planted` have the bugs of `global_bugs.py`, in models without processes. Their twins count as
-controls. The kind `restated-held` is held out, and runs only if it is named.
+controls. The kinds `restated-held`, `slip` and `slip-held` run only if they are named, and the first and last of them
+are held out.
 
 `--minimum` does only the required runs, without long walks, one at a time, stops at the first violation and does not
 shrink it. It takes a fraction of the time, and finds the same bugs on every machine. It also ignores a violation whose
@@ -81,7 +82,13 @@ Budget = float | str
 KINDS = ("mutant", "candidate", "standalone", "respelled", "restated", "planted", "control", "unchanged")
 """The kinds of case that run by default."""
 
-HELD_KINDS = ("held-out", "restated-held")
+SLIP_KINDS = ("slip", "slip-held")
+"""The slips in published specifications. They measure the check, which is not expected to find them all."""
+
+PLANTED_KINDS = ("planted", *SLIP_KINDS)
+
+HELD_KINDS = ("held-out", "restated-held", *SLIP_KINDS)
+"""The kinds that run only if they are named."""
 
 BUG_KINDS = ("mutant", "candidate", "standalone", "respelled", "restated", "planted", *HELD_KINDS)
 
@@ -171,7 +178,7 @@ def global_cases() -> Iterator[BoundsCase]:
     """Yield each bug in a model without processes, and each twin once."""
     twins: dict[str, str] = {}
     for bug in list_global_bugs():
-        original = load_arguments([bug.twin]) if bug.kind == "planted" else None
+        original = load_arguments([bug.twin]) if bug.kind in PLANTED_KINDS else None
         yield BoundsCase(bug.name, bug.kind, [bug.model], original=original)
         twins.setdefault(bug.twin, f"{bug.name}-twin")
     for twin, name in twins.items():
@@ -270,7 +277,7 @@ def measure_minimum(case: BoundsCase, folder: str) -> Row:
 def own_violation(case: BoundsCase, outcome: Outcome) -> Violation | None:
     """Return a run's violation, unless the same steps break the protocol that the case changes."""
     violation = outcome.result.violation if outcome.result is not None else None
-    if case.original is None or (case.kind != "planted" and case.original.__name__ not in UNSAFE_AS_PUBLISHED):
+    if case.original is None or (case.kind not in PLANTED_KINDS and case.original.__name__ not in UNSAFE_AS_PUBLISHED):
         return violation
     if violation and violation.found:
         original = System(case.original(**violation.trace.system.protocol.parameters))

@@ -11,7 +11,13 @@ from dataclasses import dataclass
 
 from .cases import CASES_FOLDER
 
-FOLDERS = {"restated": "restated", "restated-held": "held_out/restated", "planted": "planted"}
+FOLDERS = {
+    "restated": "restated",
+    "restated-held": "held_out/restated",
+    "planted": "planted",
+    "slip": "slips",
+    "slip-held": "held_out/slips",
+}
 """The folder in `cases` for each kind."""
 
 

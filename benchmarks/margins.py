@@ -50,6 +50,7 @@ from quorate.models.language import Protocol
 
 from .bounds import (
     BUG_KINDS,
+    SLIP_KINDS,
     BoundsCase,
     Row,
     cases,
@@ -72,7 +73,8 @@ WHOLE_CHECK = "the whole check"
 
 def list_bugs() -> list[BoundsCase]:
     """Return each bug once: without its rules if that is possible."""
-    bugs = [case for case in (*cases(), *held_out_cases()) if case.kind in BUG_KINDS and case.name not in OUT_OF_REACH]
+    kinds = set(BUG_KINDS).difference(SLIP_KINDS)
+    bugs = [case for case in (*cases(), *held_out_cases()) if case.kind in kinds and case.name not in OUT_OF_REACH]
     return list({case.name: case for case in (*bugs, *without_rules(bugs))}.values())
 
 

@@ -14,7 +14,7 @@ import json
 from collections.abc import Mapping, Sequence
 from pathlib import Path
 
-from .bounds import Row
+from .bounds import SLIP_KINDS, Row
 from .global_bugs import GlobalBug, list_global_bugs
 from .margins import SEEDS, is_complete, is_missed, list_shares
 
@@ -73,7 +73,7 @@ def main() -> None:
         except (OSError, ValueError) as error:
             parser.error(f"cannot read {file}: {error}. Write it with `python -m benchmarks.margins --out`.")
         runs[str(file.with_suffix(""))] = {row["name"]: row for row in rows}
-    print(markdown(list_global_bugs(), runs), end="")
+    print(markdown([bug for bug in list_global_bugs() if bug.kind not in SLIP_KINDS], runs), end="")
 
 
 if __name__ == "__main__":

@@ -17,6 +17,7 @@ from quorate.checker.runtime import pulse
 from quorate.checker.runtime.deadline import Deadline
 from quorate.checker.strategies import scheduler
 from quorate.checker.strategies.auto_bounds import driver, higher_bounds, raising, required
+from quorate.checker.strategies.auto_bounds.lean import LeanRuns
 from quorate.checker.strategies.auto_bounds.long_walks import LongWalks
 from quorate.checker.strategies.external import counterexamples
 from quorate.checker.strategies.traces import shrinking
@@ -91,6 +92,7 @@ def stop_after(until_decided, monkeypatch):
     monkeypatch.setattr(driver, "raise_bounds", nothing)
     monkeypatch.setattr(driver, "random_walks", lambda *_: ())
     monkeypatch.setattr(LongWalks, "pursue", nothing)
+    monkeypatch.setattr(LeanRuns, "_go_deep", nothing)
     for name in ("plan_exploration", "doubts", "warnings"):
         monkeypatch.setattr(LongWalks, name, lambda *_: ())
 
@@ -130,3 +132,4 @@ def no_walks(monkeypatch):
     monkeypatch.setattr("quorate.checker.strategies.auto_bounds.driver.AutomaticCheck._walks", nothing)
     monkeypatch.setattr("quorate.checker.strategies.auto_bounds.driver.lowest_walks", lambda *_: ())
     monkeypatch.setattr("quorate.checker.strategies.auto_bounds.long_walks.LongWalks.pursue", nothing)
+    monkeypatch.setattr(LeanRuns, "_plan_walks", lambda *_: ())

@@ -36,6 +36,7 @@ PARTS = {
     "engines/native/packed": [BASE, INTERFACES, DIALECT],
     "engines/native/interned": [BASE, INTERFACES, DIALECT, "codegen/tiering", "engines/native/packed"],
     "engines/native/walks": [BASE, INTERFACES, DIALECT],
+    "engines/native/views": [BASE, "codegen", "engines/native/walks"],
     "engines/native/tables": [BASE, "codegen"],
     "engines/native/cycles": [BASE, "codegen"],
     "engines/native/recovery": [BASE, "codegen"],

@@ -74,7 +74,7 @@ def test_each_bug_compiles_and_has_no_processes(name):
 def test_each_bug_and_its_original_are_cases_of_the_benchmark():
     measured = {case.name for case in (*bounds.cases(), *bounds.held_out_cases()) if case.kind in bounds.BUG_KINDS}
     assert set(RECORDS) == set(BUGS) <= measured
-    assert {bug.original for bug in BUGS.values() if bug.kind != "planted"} <= measured
+    assert {bug.original for bug in BUGS.values() if bug.kind not in bounds.PLANTED_KINDS} <= measured
 
 
 def test_each_twin_is_a_control_once():

@@ -56,15 +56,12 @@ def test_the_thinnest_margin_leads_and_two_misses_lose_a_bug():
     lines = margins.markdown(rows).splitlines()
     assert lines[0] == "4 of 5 bugs are deep."
     assert [line.split("`")[1] for line in lines[4:]] == ["lost", "lucky", "thin", "wide"]
-    assert [row["name"] for row in rows if margins.is_lost(row)] == ["lost"]
+    assert [row["name"] for row in rows if margins.is_missed(row)] == ["lost"]
 
 
-def test_a_bug_that_was_never_found_is_listed_but_not_lost():
-    assert set(margins.NEVER_FOUND) <= BUGS.keys()
-    row = {"name": margins.NEVER_FOUND[0], "search": None, "seeds": [None, None]}
-    assert margins.is_missed(row)
-    assert not margins.is_lost(row)
-    assert f"| `{row['name']}` | 0 of 2 |" in margins.markdown([row])
+def test_no_planted_bug_is_exempt_and_no_slip_is_required():
+    assert {"planted-wal-reconfig-catches-up-by-length", "planted-etcd-counts-old-votes"} <= BUGS.keys()
+    assert not [name for name in BUGS if "slip" in name]
 
 
 def test_the_second_miss_ends_the_measurement_of_a_bug():

@@ -9,6 +9,7 @@ from quorate.checker.core.runs import Outcome, Walks
 from quorate.checker.frontend import compile_model
 from quorate.checker.strategies.auto_bounds import driver, higher_bounds, required
 from quorate.checker.strategies.auto_bounds.budget import within
+from quorate.checker.strategies.auto_bounds.lean import LeanRuns
 from quorate.checker.strategies.auto_bounds.long_walks import LongWalks
 from quorate.checker.strategies.bounds.facts import Bounds
 from quorate.checker.strategies.perform import perform
@@ -98,3 +99,5 @@ def keep_only(monkeypatch, keep, *, walks_far=False):
     if not walks_far:
         monkeypatch.setattr(LongWalks, "plan_exploration", lambda *_: [])
         monkeypatch.setattr(LongWalks, "pursue", nothing)
+        monkeypatch.setattr(LeanRuns, "_go_deep", nothing)
+        monkeypatch.setattr(LeanRuns, "is_needed", lambda *_: False)

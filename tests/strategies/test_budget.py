@@ -18,7 +18,7 @@ from quorate.checker.engines.native.base import cancellation
 from quorate.checker.reporting import brief, result_json
 from quorate.checker.runtime.meter import Cost
 from quorate.checker.strategies import perform as performing
-from quorate.checker.strategies.auto_bounds import budget, driver, extended_budget, initial
+from quorate.checker.strategies.auto_bounds import budget, driver, extended_budget, initial, lean
 from quorate.checker.strategies.auto_bounds.budget import Part, usual_allowance, within
 from quorate.checker.strategies.perform import perform
 from quorate.checker.strategies.scheduler import Scheduler
@@ -157,7 +157,7 @@ def test_an_empty_budget_skips_searches_but_not_walks_or_a_decisive_search():
 def small_budget(monkeypatch):
     keep_only(monkeypatch, lambda run: isinstance(run, Walks) and run.purpose == "wider bounds")
     monkeypatch.setattr(driver, "LOWEST_TURNS", range(1, 2))
-    monkeypatch.setattr(driver, "LOWER_SECONDS", 1.0)
+    monkeypatch.setattr(lean, "LOWER_SECONDS", 1.0)
     for module in (initial, extended_budget):
         monkeypatch.setattr(module, "INITIAL_SECONDS", 0.03)
     monkeypatch.setattr(extended_budget, "EXTENDED_SECONDS", 0.6)

@@ -129,9 +129,9 @@ def test_a_short_turn_within_a_capacity_hides_no_violation(monkeypatch):
     assert (check_fixed(LongQueue()).verdict, check_for(LongQueue()).verdict) == ("violated", "violated")
 
 
-def test_early_answers_take_nothing_from_the_budget():
-    runs = Search({}, Purpose.INITIAL, kind=SearchKind.SHORT_TURN), Search({}, Purpose.LOWER_BOUNDS)
-    assert total_cost(Outcome(run, cost=Cost(5.0)) for run in runs) == 0
+def test_the_short_turn_takes_nothing_from_the_budget_and_lean_bounds_do():
+    runs = Search({}, Purpose.INITIAL, kind=SearchKind.SHORT_TURN), Search({}, Purpose.LEAN_BOUNDS)
+    assert [total_cost([Outcome(run, cost=Cost(5.0))]) for run in runs] == [0, 5]
 
 
 @pytest.fixture
@@ -147,7 +147,7 @@ def test_lower_bounds_and_the_diagnosis_are_printed_before_the_extended_search(c
     printed = capsys.readouterr().err
     assert printed.count(f"no violation with top=4: all {5**6:,} states\nmost distinct values") == 1
     assert (result.verdict, result.distinct_states) == ("holds", 6**6)
-    assert all(run.parameters["top"] == 5 for run in result.coverage.runs)
+    assert (result.coverage.passes_with, result.coverage.also_explored) == (None, ())
 
 
 @pytest.mark.usefixtures("extended")
@@ -155,7 +155,7 @@ def test_lower_bounds_are_searched_once_if_the_extended_search_gives_up(monkeypa
     intercept(monkeypatch, lambda run, do: do(replace(run, limit=1)) if run.purpose is Purpose.EXTENDED else do())
     result = check_for(Grid())
     searches = [(run.purpose, run.parameters["top"]) for run in result.coverage.runs]
-    assert searches == [("initial bounds", 5), *(("lower bounds", top) for top in (1, 2, 4)), ("overtime", 5)]
+    assert searches == [("initial bounds", 5), *(("lean bounds", top) for top in (1, 2, 4)), ("overtime", 5)]
     assert (result.verdict, result.coverage.passes_with) == ("inconclusive", {"top": 4})
 
 

@@ -12,3 +12,5 @@ with pytest.MonkeyPatch.context() as patch:
     WalKeepers = import_module("benchmarks.cases.published.wal_keepers").WalKeepers
     WalReconfig = import_module("benchmarks.cases.published.wal_reconfig").WalReconfig
     CommitsOldTerm = import_module("benchmarks.cases.planted.wal_keepers").CommitsOldTerm
+    CountsOldVotes = import_module("benchmarks.cases.planted.etcd_raft").CountsOldVotes
+    CatchesUpByLength = import_module("benchmarks.cases.planted.wal_reconfig").CatchesUpByLength

@@ -33,6 +33,8 @@ class ActorField(NamedTuple):
     first: int
     stride: int
     actors: tuple[int, ...]
+    flag: int | None = None
+    """For an item of an optional record, the distance from the cell that tells whether the record is present."""
 
     @property
     def starts(self) -> list[int]:
@@ -110,12 +112,13 @@ class ActorLayout:
         field = whole._replace(rep=rep, first=first, stride=rep.cells, actors=actors)
         if isinstance(rep, OptionalRep) and type(rep.item) is ProductRep:  # the entry of a dict
             yield field._replace(rep=Scalar(0, 1, "bool"))
-            field = field._replace(rep=rep.item, first=first + 1)
+            field = field._replace(rep=rep.item, first=first + 1, flag=1)
         if type(field.rep) is not ProductRep:
             yield field
             return
         for number, item in enumerate(field.rep.items):
-            yield field._replace(rep=item, first=field.first + field.rep.offset(number))
+            offset = field.rep.offset(number)
+            yield field._replace(rep=item, first=field.first + offset, flag=field.flag and field.flag + offset)
 
     def _mark_members(self, type_: ir.Type, rep: Rep) -> Rep:
         """Return a representation with the same cells, in which each member is of the kind "identity"."""

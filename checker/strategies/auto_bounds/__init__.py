@@ -16,10 +16,13 @@ nominal seconds, which are counted work (`runtime/meter.py`).
        (`combinations`), and then whatever is
        still cheap (`raising`).
 
-    3. Further walks get what is left of 120. They pursue what is still open, such as changed code that no run reached.
-    4. If the declared bounds did not finish, lower ones are searched (`too_large`). With `--time`, bounds rise instead
-       until the time is over.
-    5. `conclusion` turns the log of all runs into the result.
+    3. Further runs get what is left of 120. A model in which the searches gave up early gets searches and walks at
+       `lean` bounds. Beside them, walks pursue what is still open, such as changed code that no run reached.
+    4. A `costly` model takes the rows of walks that have waited, as far as the budget lasts.
+    5. With `--time`, bounds rise until the time is over.
+    6. `conclusion` turns the log of all runs into the result.
+
+If the declared bounds are too large, the lean bounds come before the extended budget, and are the answer until then.
 
 For a protocol with a `Fifo`, the unbounded network covers more, but may cost more or have spurious counterexamples. A
 search there is an *unbounded attempt*. Step 2 then runs twice: as attempts, with 30 of their own, and on the protocol's

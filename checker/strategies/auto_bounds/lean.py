@@ -80,7 +80,7 @@ class LeanRuns:
             if earlier.is_exhaustive or (isinstance(earlier.run, Search) and earlier.run.network is network):
                 return
         is_first = not self._outcomes
-        yield from self._do(within(SHORT_SECONDS, self._search_briefly(network, ())))
+        yield from self._do(within(SHORT_SECONDS, self._search_briefly(network, (), [self._bounds.declared])))
         yield from self._do(within(LOWER_SECONDS, self._approach_declared(network)))
         if is_first and self._walks_far:
             rows = self._list_open(())
@@ -117,7 +117,7 @@ class LeanRuns:
             if outcome.run.purpose in (Purpose.INITIAL, Purpose.EXTENDED)
         )
         if searches:
-            yield from self._do(within(SHORT_SECONDS, self._search_briefly(SearchNetwork.OWN, earlier)))
+            yield from self._do(within(SHORT_SECONDS, self._search_briefly(SearchNetwork.OWN, earlier, ())))
             left -= SHORT_SECONDS + LEAN_SEARCH_SECONDS
         rows = self._list_open(earlier)
         yield from self._go_deep(rows if searches else [], self._order_for_walks(rows), min(left, VIEWS_SECONDS))
@@ -138,9 +138,12 @@ class LeanRuns:
         deep = (row for row in self._rows if row.rounds in DEEP_ROUNDS or not self._bounds.round_counters)
         return [row for row in deep if not known.has_reached(row.parameters) and row.parameters not in invalid]
 
-    def _search_briefly(self, network: SearchNetwork, earlier: Sequence[Outcome]) -> Series:
+    def _search_briefly(
+        self, network: SearchNetwork, earlier: Sequence[Outcome], too_large: Sequence[Parameters]
+    ) -> Series:
+        """Search each row, except those that are covered or lie above bounds that are `too_large`."""
         outcomes = list(earlier)
-        unfinished: list[Parameters] = []
+        unfinished = list(too_large)
         for row in self._rows:
             known = Known(outcomes, self._bounds.only_pruning)
             if known.has_reached(row.parameters) or any(is_within(lower, row.parameters) for lower in unfinished):

@@ -19,6 +19,7 @@ from quorate.checker.core.focus import Focus, WalkStyle
 from quorate.checker.core.results.proof import Answer
 from quorate.checker.engines.native import running
 from quorate.checker.engines.native.tables import passes
+from quorate.checker.engines.native.views.search import ViewWalks
 from quorate.checker.engines.native.walks.cells import GRADUAL_FAMILY
 from quorate.checker.engines.native.walks.linking import WALK_KERNELS
 from quorate.checker.engines.native.walks.simulation import NativeWalker
@@ -60,6 +61,9 @@ from .work import brief_goal_checks
 
 PROOF_SECONDS = 5
 """The solver's limit. A proof that reaches it is only counted."""
+
+TINY_STATES = 50
+"""The states up to which walks by views must visit them all."""
 
 
 def _check(case, bounds, engine="reference", **options):
@@ -195,6 +199,21 @@ def walks(case, bounds):
         for violation in without_impossible(result).violations:
             case.confirm_violation(violation, bounds)
     return "missed" if case.truth(bounds).findings and not result.violations else result.verdict.value
+
+
+def views(case, bounds):
+    """Walk by views. They may not invent a violation, and in a tiny state space they may not miss one."""
+    problem = build_problem(compile_model(case.model), case.model(**bounds), None)
+    walker = partial(NativeWalker, walks=WalkOptions(4096, 60), task=ViewWalks)
+    result = run_on_engine("native", problem, Options(threads=1, brief=True), None, walker).result()
+    for violation in without_impossible(result).violations:
+        case.confirm_violation(violation, bounds)
+    truth = case.truth(bounds)
+    if result.violations or not truth.findings:
+        return result.verdict.value
+    if truth.exhaustive and len(truth.states) <= TINY_STATES:
+        raise MismatchError("views miss a violation", f"the oracle finds {sorted(truth.findings)} at {bounds}")
+    return "missed"
 
 
 def any_crashes(case, bounds, engine="reference"):
@@ -495,6 +514,7 @@ MODES = {
     "recovery-listed": (listed_recovery, lambda case: _has_goals(case) and _has_messages(case)),
     "native-automatic-recovery": (automatic_recovery, lambda case: _has_goals(case) and _stays_small(case)),
     "native-walks": (walks, _always),
+    "native-views": (views, _always),
     "sparse": (partial(sparse, partial(exactly, engine="native")), _has_collections),
     "sparse-symmetry": (partial(sparse, same_orbits), lambda case: _has_collections(case) and _has_groups(case)),
     "sparse-unbounded": (
@@ -504,6 +524,8 @@ MODES = {
     "sparse-ceiling": (partial(sparse, ceiling), lambda case: _has_collections(case) and bool(case.numbers)),
     "sparse-recovery": (partial(sparse, native_recovery), lambda case: _has_collections(case) and _has_goals(case)),
     "sparse-walks": (partial(sparse, walks), _has_collections),
+    "sparse-views": (partial(sparse, views), _has_collections),
+    "packed-views": (partial(packed, views), _has_records),
     "packed": (partial(packed, partial(exactly, engine="native")), _has_records),
     "packed-recovery": (partial(packed, native_recovery), lambda case: _has_records(case) and _has_goals(case)),
     "wide": (partial(wide, partial(exactly, engine="native")), _has_messages),
@@ -513,6 +535,7 @@ MODES = {
     "wide-sweep": (partial(wide, sweep), _has_messages),
     "wide-sampled": (partial(wide, sampled), _has_messages),
     "wide-walks": (partial(wide, walks), _has_messages),
+    "wide-views": (partial(wide, views), _has_messages),
     "sparse-stored": (stored_growth, lambda case: _has_collections(case) or _has_messages(case)),
     "edits": (edited_code, _always),
     "paths": (compare_paths, _always),

@@ -223,14 +223,16 @@ def test_interrupt_preserves_statistics() -> None:
     assert walker.statistics.generated > 1000
 
 
-def test_finding_survives_cancelled_second_pass(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_finding_survives_cancelled_second_pass() -> None:
     def random_walks(*given: Any) -> RandomWalks:
         if given[5] == 1:
             raise LimitExceeded(Stop.at_time(1))
         return RandomWalks(*given)
 
-    monkeypatch.setattr("quorate.checker.engines.native.walks.simulation.RandomWalks", random_walks)
-    ended, walker = counted(Counters(4, 9, 0x4321), WalkOptions(3000, 40), threads=2)
+    counters = Counters(4, 9, 0x4321)
+    model = native_model(counters.as_problem(), counters, compile_program(for_walks(counters)))
+    walker = NativeWalker(model, Options(threads=2), WalkOptions(3000, 40), task=random_walks)
+    ended = walker.run()
     assert ended.reason is StopReason.TIME
     (finding,) = walker.findings
     assert finding.path

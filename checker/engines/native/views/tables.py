@@ -71,7 +71,8 @@ class ViewTables:
         read_fields = 0
         for field in self._actors.fields:
             for actor, first in zip(field.actors, field.starts, strict=True):
-                self._add_value((field.owner, field.first), field.rep, first, actor)
+                guard = None if field.flag is None else first - field.flag
+                self._add_value((field.owner, field.first), field.rep, first, actor, guard)
             if field.name in read and (field.owner, field.first) in self.names:
                 read_fields |= 1 << self.names[field.owner, field.first]
         for name in sorted(self._actors.found.mailboxes):
@@ -136,12 +137,12 @@ class ViewTables:
 
     # Fields
 
-    def _add_value(self, name: Hashable, rep: Rep, first: int, owner: int) -> None:
-        """Add what one actor has in a field."""
+    def _add_value(self, name: Hashable, rep: Rep, first: int, owner: int, guard: int | None) -> None:
+        """Add what one actor has in a field. It is absent if the cell `guard` is 0."""
         if isinstance(rep, SlotRep):  # Its members move between slots, as messages do.
             self._add_mailbox(name, rep, first, (owner,))
         else:
-            self._add_rows(name, list(self._list_rows(rep, first, 1, None)), owner)
+            self._add_rows(name, list(self._list_rows(rep, first, 1, guard)), owner)
         if isinstance(rep, Scalar) and rep.kind == "int" and (rep.size or math.inf) > MAX_FINE_VALUES:
             self._add_rows((name, cells.COARSE), [_Row(first, 1, cells.COARSE)], owner)
 
