@@ -103,12 +103,11 @@ def _coverage_rows(result: Result, width: int) -> Rows:
         yield from table
     else:
         yield ("simulated", _describe_simulation(result)) if is_simulation else _search_row(result)
-    if result.coverage and result.exhaustive:
-        if not table:
-            others = coverage_text.list_others(result.coverage, result.parameters)
-            yield from (("also", search) for search in others)
-        if lower := coverage_text.describe_lower(result.coverage):
-            yield "up to", lower
+    # If the declared bounds are too large, the lean ones that have finished are all that is covered.
+    if result.coverage and not table and (result.exhaustive or result.coverage.passes_with):
+        yield from (("also", search) for search in coverage_text.list_others(result.coverage, result.parameters))
+    if result.coverage and result.exhaustive and (lower := coverage_text.describe_lower(result.coverage)):
+        yield "up to", lower
     yield from (("faults", fault) for fault in result.faults)
     if result.beginning:
         yield "from", f"{result.beginning}; only states reachable from there are checked"

@@ -29,7 +29,7 @@ from ..core import (
     verify_and_explain,
 )
 from ..core.reduction.dead_messages import LargeTables
-from ..core.run_kinds import FallbackCause, SearchKind, WalkEngine
+from ..core.run_kinds import FallbackCause, Purpose, SearchKind, WalkEngine
 from ..core.runs import SLOW_ANALYSIS, TOO_MANY_STATES, NetworkFallback, Outcome, Run, Search, Walks
 from ..core.watchdog import enforce_time_limit
 from ..engines.native.views.search import ViewWalks
@@ -140,7 +140,9 @@ def _check_what_is_supported(query: SearchQuery, run: Run, end: float) -> Outcom
             return replace(other, run=run, also_invalid=(outcome.warning, *others))
         has_checked_rest = other.is_exhaustive and rest.query.without == query.without
     skipped = Outcome(run, invalid=outcome.warning, also_invalid=tuple(others), has_checked_rest=has_checked_rest)
-    return replace(skipped, unconfirmed=unrefuted.unconfirmed, needs=unrefuted.needs)
+    # Nearly all lean bounds shrink a group, so an error that needs the smaller group must be open to refutation too.
+    needs_declared = run.stands_for is not None and run.purpose is Purpose.LEAN_BOUNDS
+    return replace(skipped, unconfirmed=unrefuted.unconfirmed, needs=unrefuted.needs, needs_declared=needs_declared)
 
 
 def _attempt(query: SearchQuery, run: Run, end: float) -> Outcome | Dismissal:

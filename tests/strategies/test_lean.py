@@ -10,8 +10,9 @@ from typing import Annotated
 import pytest
 
 from quorate.checker import check_for
+from quorate.checker.core.results.omissions import list_left_out
 from quorate.checker.core.run_kinds import Purpose, SearchKind, SearchNetwork
-from quorate.checker.core.runs import Outcome, Search, Walks
+from quorate.checker.core.runs import Log, Outcome, Search, Walks
 from quorate.checker.runtime.meter import Cost
 from quorate.checker.strategies.auto_bounds import costly, lean
 from quorate.checker.strategies.auto_bounds.budget import BUDGET_SECONDS, usual_allowance
@@ -19,17 +20,17 @@ from quorate.checker.strategies.auto_bounds.lean import LeanRuns
 from quorate.checker.strategies.auto_bounds.lean_rows import find_floor, list_lean_rows, plan_ample_events
 from quorate.checker.strategies.auto_bounds.long_walks import LongWalks
 from quorate.checker.strategies.auto_bounds.series import Known
-from quorate.checker.strategies.bounds.frontier import find_unmet
+from quorate.checker.strategies.bounds.frontier import build_scope, find_unmet
 from quorate.checker.strategies.perform import perform
 from quorate.checker.strategies.scheduler import Scheduler
 from quorate.checker.strategies.schedules import Work
-from quorate.models.language import Range, action, require, shared
+from quorate.models.language import Map, Protocol, Range, Symbol, action, every, invariant, require, shared
 from quorate.models.raft import Raft
 from quorate.models.zab import Zab
 
 from ..support.grid import Grid
 from ..support.published import CatchesUpByLength, CountsOldVotes, EtcdRaft, WalReconfig
-from .plans import bounds_of, ended, plan, query_of, runs_of
+from .plans import bounds_of, ended, keep_only, plan, query_of, runs_of
 
 
 def list_rows(protocol, may_shrink=True):
@@ -133,7 +134,7 @@ def test_the_first_walks_tell_a_costly_model_from_a_cheap_or_tiny_one():
     assert not costly.has_costly_walks(first_walks(600, 0.2))
 
 
-def test_a_costly_model_takes_its_postponed_rows_whole_or_logs_them_as_skipped():
+def test_a_costly_model_takes_its_postponed_rows_in_full_or_briefly_and_skips_only_repeats():
     protocol = EtcdRaft()
     planned = [run for run in plan(protocol).walks if run.focus is not None]
 
@@ -144,13 +145,107 @@ def test_a_costly_model_takes_its_postponed_rows_whole_or_logs_them_as_skipped()
         early += runs_of(walks.pursue((), planned), Outcome)
         return early, [outcome.run for outcome in perform_all(walks.take_postponed((), seconds), Outcome)]
 
-    every, none = take(0.7, 12)
+    whole_table, none = take(0.7, 12)
     early, late = take(2.0, 12)
     assert not none
-    assert len(early) < len(every) / 3
-    assert len(early) + len(late) == len(every)
-    assert {run.allowance / usual_allowance(run) for run in late} == {0, 1}
-    assert sum(run.allowance for run in late) <= 12
+    assert len(early) < len(whole_table) / 3
+    assert len(early) + len(late) == len(whole_table)
+    whole = [run for run in late if run.allowance == usual_allowance(run) > costly.SHORT_TRY_SECONDS]
+    assert 0 < sum(run.allowance for run in whole) <= 12
+
+    def list_kinds(runs):
+        return {(str(run.parameters), run.focus.style, run.has_views) for run in runs if run.allowance}
+
+    assert list_kinds([*early, *late]) == list_kinds(whole_table)
+    assert any(run.allowance == 0 for run in late)
+
+
+Term = Annotated[int, Range(0, "terms")]
+
+
+class Voter(Symbol, size="voters"): ...
+
+
+class Mirror(Symbol, size="mirrors"): ...
+
+
+class Mirrored(Protocol):
+    """It is correct with two mirrors or more."""
+
+    voters: int = 3
+    mirrors: int = 2
+    terms: int = 1
+    term: Map[Voter, Term] = shared(every(0))
+    has: Map[Mirror, Term] = shared(every(0))
+    chosen: Term = shared(0)
+    acked: Term = shared(0)
+
+    @action
+    def promise(self, v: Voter) -> None:
+        self.term[v] += 1
+
+    @action
+    def choose(self, t: Term) -> None:
+        require(t > self.chosen and 2 * sum(1 for v in self.domain(Voter) if self.term[v] >= t) > self.voters)
+        self.chosen = t
+
+    @action
+    def copy(self, m: Mirror) -> None:
+        require(self.has[m] < self.chosen)
+        self.has[m] = self.chosen
+
+    @action
+    def ack(self) -> None:
+        require(all(self.has[m] == self.chosen for m in self.domain(Mirror)))
+        self.acked = self.chosen
+
+    def has_copy_besides(self, lost: Mirror) -> bool:
+        return self.acked == 0 or any(m != lost and self.has[m] >= self.acked for m in self.domain(Mirror))
+
+    @invariant
+    def survives_one_loss(self) -> bool:
+        return all(self.has_copy_besides(lost) for lost in self.domain(Mirror))
+
+
+class RaisesWithOneMirror(Mirrored):
+    def has_copy_besides(self, lost: Mirror) -> bool:
+        return max(self.has[m] for m in self.domain(Mirror) if m != lost) >= self.acked
+
+
+class LosesThirdTerm(Mirrored):
+    def has_copy_besides(self, lost: Mirror) -> bool:
+        return self.chosen < 3
+
+
+@pytest.fixture
+def only_short_lean_searches(monkeypatch, no_walks):
+    keep_only(monkeypatch, lambda run: False)
+    monkeypatch.setattr(LeanRuns, "is_needed", lambda *_: True)
+
+
+@pytest.mark.usefixtures("only_short_lean_searches")
+@pytest.mark.parametrize("model", [Mirrored, RaisesWithOneMirror])
+def test_a_group_that_a_model_needs_is_shrunk_in_no_further_row(model):
+    result = check_for(model())
+    assert (result.verdict, result.warnings) == ("holds", ())
+    rows = [(run.parameters["terms"], run.parameters["mirrors"]) for run in result.coverage.runs[1:]]
+    assert rows[:3] == [(2, 2), (3, 2), (4, 2)]
+    assert all(mirrors >= 2 for _, mirrors in rows)
+
+
+@pytest.mark.usefixtures("only_short_lean_searches")
+def test_a_violation_in_a_shrunk_group_is_reported_with_the_declared_one():
+    result = check_for(LosesThirdTerm())
+    assert (result.verdict, result.parameters["terms"], result.parameters["mirrors"]) == ("violated", 3, 2)
+
+
+def test_a_lean_search_does_not_hide_that_a_planned_one_is_left_out():
+    def pass_at(purpose, **parameters):
+        return perform(query_of(Mirrored()), Search({**Mirrored().parameters, **parameters}, purpose), math.inf)
+
+    scope = replace(build_scope(bounds_of(Mirrored())), planned=[{**Mirrored().parameters, "terms": 3}])
+    log = Log([pass_at(Purpose.INITIAL), pass_at(Purpose.LEAN_BOUNDS, terms=3, voters=1)])
+    assert "exhaustive searches at terms=3 (not tried in this check)" in list_left_out(log, scope, is_final=False)
 
 
 class Idle(Grid):

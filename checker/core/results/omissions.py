@@ -34,7 +34,7 @@ from ....traces import Trace
 from ....traces.display.encoded_values import format_encoded_step
 from ....traces.display.model_values import format_bounds, format_changes
 from ....traces.stored.steps import encode_step
-from ..run_kinds import FallbackCause, SearchKind, WalkEngine
+from ..run_kinds import FallbackCause, Purpose, SearchKind, WalkEngine
 from ..runs import MAX_MEMBERS, Log, Outcome, Scope, Search, Walks, covers, find_plateaus, is_within
 from .coverage import ANY, Coverage, Parameters
 from .search_result import SearchResult
@@ -215,7 +215,12 @@ def list_left_out(log: Log, scope: Scope, *, is_final: bool) -> Iterator[str]:
         if reached[name] < MAX_MEMBERS and all(parameters[name] <= reached[name] for parameters in explored):
             yield f"searches with more {name}, because {name}={reached[name]} added no state"
     by_cause: dict[str, list[str]] = {}
-    for text, searches in _unexplored(log, scope, explored).items():
+    # A lean search lowers so much that it stands for a planned one only if it covers it.
+    planned = (outcome for outcome in log.outcomes if outcome.run.purpose is not Purpose.LEAN_BOUNDS)
+    finished = [
+        outcome.result.parameters for outcome in planned if outcome.result is not None and outcome.is_exhaustive
+    ]
+    for text, searches in _unexplored(log, scope, finished).items():
         by_cause.setdefault(_explain_unexplored(log, searches), []).append(text)
     for cause, missing in by_cause.items():
         listed = "; ".join(missing[:MAX_LISTED])

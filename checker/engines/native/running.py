@@ -34,6 +34,7 @@ from .base.linker import SearchKernels, load_program, program_source, program_un
 from .base.model import NativeModel
 from .packed.linking import PACKED_KERNELS
 from .walks.linking import WALK_KERNELS
+from .walks.simulation import NativeWalker
 
 MAX_WALK_SLOTS = 64
 """The most message slots with which walks start. Below that, all processes can broadcast at once."""
@@ -87,7 +88,7 @@ def run_natively(
             log = FallbackLog(model.code.sites, attempt)
             runner = make(replace(model, on_fallback=partial(_record_fallback, model, log)), attempt.options)
         latest = runner
-        if not walks:  # Their course depends on the code, so it must not depend on when they restart.
+        if not isinstance(runner, NativeWalker):  # The course of walks must not depend on when a poll sees their steps.
             log.generated = lambda: runner.statistics.generated
         optimiser.growth = lambda: runner.statistics.growth
         with optimiser, log.growing_for_properties():

@@ -18,7 +18,7 @@ nominal seconds, which are counted work (`runtime/meter.py`).
 
     3. Further runs get what is left of 120. A model in which the searches gave up early gets searches and walks at
        `lean` bounds. Beside them, walks pursue what is still open, such as changed code that no run reached.
-    4. A `costly` model takes the rows of walks that have waited, as far as the budget lasts.
+    4. A `costly` model takes the rows of walks that have waited, in full as far as the budget lasts.
     5. With `--time`, bounds rise until the time is over.
     6. `conclusion` turns the log of all runs into the result.
 

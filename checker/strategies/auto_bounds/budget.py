@@ -127,11 +127,15 @@ def weigh(runs: Iterable[Run], series: Series) -> Part:
     return Part(sum(map(usual_allowance, runs)), series)
 
 
-def within(seconds: float, series: Series, built: Mapping[str, float] | None = None) -> Schedule:
+def within(
+    seconds: float, series: Series, built: Mapping[str, float] | None = None, *, least_share: float = LEAST_WALKS_SHARE
+) -> Schedule:
     """Turn a series into a schedule, by giving each of its runs an allowance out of `seconds`.
 
     Runs share machine code, and which of them compiles it depends on the workers and the cache. So every run reports
     the builds that it used, and a series pays for each once. It has already paid for those in `built`.
+
+    Its own walks get the `least_share` of their usual allowance in any case.
     """
     paid = dict(built or {})
     received: Any = None
@@ -141,11 +145,11 @@ def within(seconds: float, series: Series, built: Mapping[str, float] | None = N
         except StopIteration as end:
             return end.value
         if isinstance(step, Run):
-            received = yield from perform_run(_allow(step, seconds))
+            received = yield from perform_run(_allow(step, seconds, least_share))
             if _is_charged(received):
                 seconds -= _pay([received], paid)
         elif isinstance(step, _AllowanceQuery):
-            received = _allow(step.run, seconds).allowance
+            received = _allow(step.run, seconds, least_share).allowance
         elif isinstance(step, _OwnBudget):
             received = yield from in_parallel([within(step.seconds, step.series, paid)])
         else:
@@ -175,7 +179,7 @@ def _is_charged(outcome: Outcome) -> bool:
     return outcome.run.account is not BudgetAccount.NONE
 
 
-def _allow(run: Run, left: float) -> Run:
+def _allow(run: Run, left: float, least_share: float) -> Run:
     if isinstance(run, Search) and run.has_own_allowance:
         return run
     if isinstance(run, Search) and not run.limit:  # only the user's time limits it
@@ -183,7 +187,7 @@ def _allow(run: Run, left: float) -> Run:
     if isinstance(run, Walks) and run.engine is WalkEngine.REFERENCE:
         return run
     usual = usual_allowance(run)
-    least = LEAST_WALKS_SHARE * usual if isinstance(run, Walks) else 0
+    least = least_share * usual if isinstance(run, Walks) else 0
     return replace(run, allowance=max(least, min(usual, left)))
 
 

@@ -1,4 +1,4 @@
-"""The walks of a model whose steps are costly, which gets few rows with enough steps each.
+"""The walks of a model whose steps are costly, which gets few rows with enough steps, and a short try of the others.
 
 A step of etcd's specification costs four times one of the bundled Raft, and each cluster size needs a build. Divided
 among thirty rows, its budget would give most of them a few thousand steps, which find nothing deep.
@@ -22,6 +22,9 @@ LEAST_MEASURED_SECONDS = 0.6
 BUILD_SECONDS = 1.5
 """What a run is expected to pay for its machine code."""
 
+SHORT_TRY_SECONDS = 1.2
+"""The allowance of a row for which the budget has no room."""
+
 
 def has_costly_walks(first: Sequence[Outcome]) -> bool:
     """Return whether the steps of some walks were costly in machine code."""
@@ -33,12 +36,21 @@ def has_costly_walks(first: Sequence[Outcome]) -> bool:
 
 
 def take_affordable(runs: Sequence[Walks], walk: Callable[[Walks], Series], seconds: float) -> Schedule:
-    """Take each run whose whole allowance still fits into the `seconds`. The others are logged as skipped."""
+    """Give each run its whole allowance, if that still fits into the `seconds`.
+
+    Otherwise it gets a short try, since a bug may be shallow at its bounds and absent at all others. One that only
+    repeats another with a new seed is logged as skipped.
+    """
     schedules: list[Schedule] = []
+    tried = []
     for run in runs:
+        kind = run.parameters, run.focus, run.has_views
         if usual_allowance(run) + BUILD_SECONDS <= seconds:
             seconds -= usual_allowance(run) + BUILD_SECONDS
             schedules.append(within(usual_allowance(run), walk(run)))
-        else:
+        elif kind in tried:
             schedules.append(perform_run(replace(run, allowance=0)))
+        else:
+            schedules.append(within(SHORT_TRY_SECONDS, walk(run), least_share=0))
+        tried.append(kind)
     yield from in_parallel(schedules)

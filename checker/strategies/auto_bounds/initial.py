@@ -14,7 +14,7 @@ from dataclasses import replace
 from ....models.language import MessageSet
 from ...core import StopReason
 from ...core.run_kinds import FallbackCause, Purpose, SearchKind, SearchNetwork
-from ...core.runs import Outcome, Search
+from ...core.runs import Outcome, Search, Walks, is_within
 from ..bounds.facts import Bounds
 from ..network_levels import FIRST_ATTEMPT_SECONDS, SECOND_ATTEMPT_SECONDS, SHORT_TURN_SECONDS
 from ..query import SearchQuery
@@ -110,13 +110,23 @@ def initial_outcomes(outcomes: Iterable[Outcome]) -> list[Outcome]:
 
 
 def drop_preliminary(outcomes: Sequence[Outcome], expected: str) -> list[Outcome]:
-    """Return the outcomes without the short turn, unless it has an unexpected violation or is the only answer.
+    """Return the outcomes without those that only gave an early answer, unless they have an unexpected violation.
 
-    Without it, the coverage and the warnings of a result do not depend on whether it ran.
+    Those are the short turn, and the lean searches within the declared bounds once those have finished. Without them,
+    the coverage and the warnings of a result do not depend on whether they ran.
     """
-    if all(map(_is_short_turn, initial_outcomes(outcomes))):
-        return list(outcomes)
-    return [outcome for outcome in outcomes if is_violation(outcome, expected) or not _is_short_turn(outcome)]
+    later = [outcome for outcome in initial_outcomes(outcomes) if not _is_short_turn(outcome)]
+    decided = [outcome.run.parameters for outcome in later if outcome.is_exhaustive]
+
+    def is_superseded(outcome: Outcome) -> bool:
+        run = outcome.run
+        if _is_short_turn(outcome):
+            return bool(later)
+        if run.purpose is not Purpose.LEAN_BOUNDS or isinstance(run, Walks):
+            return False
+        return any(is_within(run.stands_for or run.parameters, declared) for declared in decided)
+
+    return [outcome for outcome in outcomes if is_violation(outcome, expected) or not is_superseded(outcome)]
 
 
 def _is_short_turn(outcome: Outcome) -> bool:

@@ -58,18 +58,16 @@ class LeanRuns:
     """The lean runs of one check. Without `walks_far`, it only gets short searches, if its bounds are too large."""
 
     def __init__(self, query: SearchQuery, bounds: Bounds, seed: int, *, walks_far: bool) -> None:
-        self._query = query
         self._bounds = bounds
         self._seeds = count((seed << 32) + 2**17)
         self._walks_far = walks_far
         self._outcomes: list[Outcome] = []
+        # A deadlock or a reachable state in a smaller cluster says nothing about the declared one.
+        self._may_shrink = not (query.options.deadlock or query.options.go_on or query.asks_reachability)
 
     @cached_property
     def _rows(self) -> list[LeanRow]:
-        query = self._query
-        # A deadlock or a reachable state in a smaller cluster says nothing about the declared one.
-        may_shrink = not (query.options.deadlock or query.options.go_on or query.asks_reachability)
-        return list_lean_rows(self._bounds, may_shrink=may_shrink)
+        return list_lean_rows(self._bounds, may_shrink=self._may_shrink)
 
     def answer_instead(self, initial: Search) -> Schedule:
         """Do the runs for an `initial` search that is too large, unless an earlier call has settled its network."""
@@ -151,7 +149,14 @@ class LeanRuns:
             run = _plan_search(row.parameters, row.stands_for, network, SHORT_LIMIT)
             if (yield from ask_allowance(run)) <= 0:
                 return
-            outcome = yield from settle_shrunk((yield from search(run, known)))
+            outcome = yield from search(run, known)
+            if outcome.needs_declared:
+                # The model needs its declared groups. The first rows are small enough to refute that run.
+                self._may_shrink = False
+                del self._rows
+                outcomes.append((yield from settle_shrunk(outcome)))
+                yield from self._search_briefly(network, outcomes, unfinished)
+                return
             outcomes.append(outcome)
             if not (outcome.is_exhaustive or outcome.invalid):
                 unfinished.append(row.parameters)

@@ -40,7 +40,7 @@ class WalkRow(NamedTuple):
     """A batch of walks. Its purpose selects one of the `STYLES`.
 
     A batch stays on one core: each walk continues from earlier ones, so a split would make the verdict depend on the
-    machine. If it `may_wait`, a model with costly steps takes it last, and only if the budget still has all its work.
+    machine. If it `may_wait`, a model with costly steps takes it last, and briefly unless the budget has room.
     """
 
     purpose: Purpose

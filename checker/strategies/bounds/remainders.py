@@ -44,6 +44,6 @@ def list_remainders(query: SearchQuery, run: Run, invalid: Dismissal) -> Iterato
     if failed_steps and not query.options.focus.skips_errors:
         focus = replace(query.options.focus, skips_errors=True)
         if not isinstance(run, Walks):
-            parameters = adjust.add_capacity(Bounds.of(query.program, query.protocol), run.parameters)
+            parameters = adjust.add_capacity(Bounds.of(query.program, query.protocol), run.stands_for or run.parameters)
             run = Walks(parameters, run.purpose, count=WALKS_PER_SEARCH)
         yield Remainder(replace(query, options=replace(query.options, focus=focus)), run)

@@ -10,6 +10,7 @@ import pytest
 
 from quorate.checker import ModelFailed
 from quorate.checker.core import Ceiling, Options
+from quorate.checker.core.focus import Focus
 from quorate.checker.core.run_kinds import Purpose
 from quorate.checker.core.runs import Search
 from quorate.checker.engines.native.views import search
@@ -92,6 +93,18 @@ def test_failing_steps_and_initial_states_are_findings():
     assert walk(Open()).result.violation.length == 0
     with pytest.raises(ModelFailed, match="noise becomes"):
         walk(Overflows())
+
+
+class JamsAndOpens(Safe):
+    def dial(self, digit: Annotated[int, Range(0, 3)]) -> None:
+        assert digit != (self.right + 1) % 4
+        super().dial(digit)
+
+
+def test_walks_that_skip_errors_go_past_them():
+    query = share_code(JamsAndOpens())
+    query = replace(query, options=replace(query.options, focus=Focus(skips_errors=True)))
+    assert walk(JamsAndOpens(), query=query).result.violation.name == "is_shut"
 
 
 def test_a_seed_gives_the_same_walks_for_the_same_work():

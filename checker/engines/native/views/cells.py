@@ -150,39 +150,42 @@ MAX_LINKS = 20
 NODE_CELLS = 21
 """An epoch ends at this many links or cells of nodes. Both regions have room for the entries of one more state."""
 
+SKIPS_ERRORS = 22
+"""Whether a step that raises counts as disabled."""
+
 # These are positions in the TABLES.
-ROW_STARTS = 22
+ROW_STARTS = 23
 """For each field and one more, the position of its first row."""
-CHANGE_STARTS = 23
+CHANGE_STARTS = 24
 """For each word and one more, the position of its first pair of some bits and the mask of the fields that they have."""
-MAIL_BITS = 24
+MAIL_BITS = 25
 """For each word, the bits that belong to a store."""
-STORES = 25
+STORES = 26
 
 # These are masks of fields.
-MAIL_FIELDS = 26
-READ_FIELDS = 27
+MAIL_FIELDS = 27
+READ_FIELDS = 28
 
 # Cells that the kernels set.
-PRUNING = 28
+PRUNING = 29
 """Mask of the bounds that have pruned a step."""
-LINK = 29
-LINK_COUNT = 30
-NODES_USED = 31
-FREE_NODE = 32
+LINK = 30
+LINK_COUNT = 31
+NODES_USED = 32
+FREE_NODE = 33
 """The position of an unused node, plus 1, or 0. Its NODE_LINK has the next."""
-EPOCH_END = 33
-EPOCH_STEPS = 34
-MAIL_SALT = 35
-IDLE_STEPS = 36
-IDLE_WALKS = 37
-AGE = 38
-DRIFT = 39
+EPOCH_END = 34
+EPOCH_STEPS = 35
+MAIL_SALT = 36
+IDLE_STEPS = 37
+IDLE_WALKS = 38
+AGE = 39
+DRIFT = 40
 """What this walk adds to a new priority for each step of its AGE. More favours the newly enabled steps."""
-STAMP = 40
-STALE_FIELDS = 41
+STAMP = 41
+STALE_FIELDS = 42
 """Mask of the fields whose DIGESTS may be those of a successor."""
-CHANGES = 42
+CHANGES = 43
 """For each field, the steps that have changed it."""
 SUMS = CHANGES + MAX_FIELDS
 """For each field, a hash of its DIGESTS in the current state."""

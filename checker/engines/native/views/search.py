@@ -73,6 +73,7 @@ class ViewWalks:
     ) -> None:
         assert threads == 1
         self._model = model
+        self._machine = model.program.machine  # The kernels have its addresses, which do not keep it alive.
         self._options = options
         self._statistics = statistics
         self._selfcheck = SelfCheck(model, memory, options.ceiling.store if options.ceiling else None)
@@ -96,7 +97,7 @@ class ViewWalks:
 
     def _make_archive(self, memory: RegionAllocator) -> Region:
         code = self._model.code
-        machine = self._model.program.machine
+        machine = self._machine
         assert isinstance(code, Code)
         assert machine is not None
         tables = ViewTables(code.packing, (declared.name for declared in self._model.evaluator.properties))
@@ -126,6 +127,7 @@ class ViewWalks:
             cells.TABLES: words.address,
             cells.LINKS: self._links.address,
             cells.HERE: self._here.address,
+            cells.SKIPS_ERRORS: self._options.focus.skips_errors,
             cells.STATE_WORDS: code.words,
             cells.TITLE_COUNT: len(code.titles),
             cells.MAX_LINKS: MAX_LINKS,

@@ -20,6 +20,7 @@ from .....codegen.dialect.intrinsics import (
 )
 from .....codegen.interfaces.packed_steps import (
     CUT,
+    ERROR,
     FAILURE,
     KIND,
     NUMBER,
@@ -99,6 +100,7 @@ from ..cells import (
     PATIENCE,
     PRIORITIES,
     PRUNING,
+    SKIPS_ERRORS,
     STAMP,
     STATE_WORDS,
     STEP_CODE,
@@ -225,13 +227,20 @@ def advance(worker: Words, archive: Words) -> Word:
     draw_priorities(worker, archive)
     while withdraw_highest(worker, archive):
         after = at(successors, worker[ENTRY] * archive[STATE_WORDS])
-        worker[VERDICT] = invoke(archive[VERDICT_CODE], after, m)
+        worker[VERDICT] = judge_successor(archive, after)
         if is_violating(0, worker[VERDICT]):
             return GAVE_UP if worker[VERDICT] & UNSURE else BAD_STATE
         if worker[VERDICT] & WITHIN:
             return take_step(worker, archive, after)
     archive[IDLE_STEPS] = PATIENCE
     return DONE
+
+
+@kernel
+def judge_successor(archive: Words, after: Words) -> Word:
+    """Return the verdict of a state. One with an error that is skipped counts as outside the constraints."""
+    verdict = invoke(archive[VERDICT_CODE], after, pointer(archive[MODEL_SCRATCH]))
+    return 0 if archive[SKIPS_ERRORS] and verdict & ERROR else verdict
 
 
 @kernel
@@ -249,6 +258,8 @@ def name_entries(worker: Words, archive: Words) -> Word:
         title = (tag >> NUMBER_AT) & NUMBER
         names[entry] = 0
         worker[ENTRY] = entry
+        if archive[SKIPS_ERRORS] and (tag & KIND == FAILURE or tag & STEP_ERROR):
+            continue
         if tag & KIND == FAILURE:
             return FAILED
         if tag & KIND != STATE:
@@ -258,7 +269,7 @@ def name_entries(worker: Words, archive: Words) -> Word:
         if lshr(tag, STEPS_AT) or tag & STEP_ERROR:
             worker[VERDICT] = WITHIN
             if tag & SAME == 0:
-                worker[VERDICT] = invoke(archive[VERDICT_CODE], after, pointer(archive[MODEL_SCRATCH]))
+                worker[VERDICT] = judge_successor(archive, after)
             if is_violating(tag, worker[VERDICT]):
                 return GAVE_UP if worker[VERDICT] & UNSURE else BAD_STEP
         elif tag & SAME == 0:
@@ -313,7 +324,7 @@ def look_ahead(worker: Words, archive: Words) -> Word:
     changed = find_changed(archive, touched, 0)
     if is_wanted(worker, archive, changed) == 0:
         return 0
-    verdict = invoke(archive[VERDICT_CODE], after, pointer(archive[MODEL_SCRATCH]))
+    verdict = judge_successor(archive, after)
     if is_violating(0, verdict):
         return FINDING_PRIORITY
     if verdict & WITHIN == 0:
@@ -380,6 +391,6 @@ def take_step(worker: Words, archive: Words, after: Words) -> Word:
 
 
 KERNELS = (
-    *(walk_by_views, is_full, begin_walk, draw_manner, extend_run, advance, name_entries),
+    *(walk_by_views, is_full, begin_walk, draw_manner, extend_run, advance, judge_successor, name_entries),
     *(draw_priorities, locate_name, look_ahead, draw_luck, withdraw_highest, take_step),
 )
