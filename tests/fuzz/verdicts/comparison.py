@@ -130,9 +130,20 @@ def choose_modes(seed):
     """Return the modes for a seed. Machine code takes longer to compile than all the others take to run."""
     native = [mode for mode in MODES if mode.startswith("native")]
     layouts = [mode for mode in MODES if mode.startswith(LAYOUTS)]
-    costly = "native", *LAYOUTS, "command", "starved", "limits", "edits", "paths", "recovery-listed", *RECOVERY_MODES
+    costly = (
+        "native",
+        *LAYOUTS,
+        "command",
+        "starved",
+        "lean",
+        "limits",
+        "edits",
+        "paths",
+        "recovery-listed",
+        *RECOVERY_MODES,
+    )
     cheap = [mode for mode in MODES if not mode.startswith((*costly, "options"))]
-    turns = [*native, "starved", *layouts, "edits", "paths", "options"]
+    turns = [*native, "starved", *layouts, "edits", "paths", "options", "lean"]
     return [*cheap, *VARIANTS, turns[(seed - 24) % len(turns)]]
 
 

@@ -29,7 +29,7 @@ from quorate.checker.pipeline.real_time import without_impossible
 from quorate.checker.pipeline.reviews.vacuity import find_vacuous_properties
 from quorate.checker.runtime.meter import STEP_SECONDS
 from quorate.checker.strategies import network_levels
-from quorate.checker.strategies.auto_bounds import extended_budget, initial
+from quorate.checker.strategies.auto_bounds import extended_budget, initial, lean
 from quorate.checker.strategies.exhaustive import explore, run_on_engine
 from quorate.checker.strategies.problem import build_problem
 from quorate.checker.strategies.recovery import machine_code
@@ -351,6 +351,12 @@ def automatic(case, _):
     return result.verdict.value
 
 
+def with_lean_bounds(case, bounds):
+    """Check as if the model were large enough for lean bounds. Their rows are claims like any others."""
+    with patch.object(lean.LeanRuns, "is_needed", lambda *_: True):
+        return automatic(case, bounds)
+
+
 def starved(case, _):
     """Check with so little work that the declared bounds need overtime, or are too large even for that."""
     seconds = STEP_SECONDS * len(case.truth({}).states) / 4
@@ -361,6 +367,8 @@ def starved(case, _):
         patch.object(initial, "SECOND_ATTEMPT_SECONDS", 2 * seconds),
         patch.object(extended_budget, "INITIAL_SECONDS", seconds),
         patch.object(extended_budget, "EXTENDED_SECONDS", seconds * (1000 if len(case.source) % 2 else 2)),
+        # With their usual work, these runs would leave no bug of so small a model for the overtime.
+        patch.object(lean.LeanRuns, "_go_deep", nothing),
     ):
         result = check_for(case.model(), recovery=False, threads=1)
     case.confirm(result)
@@ -491,6 +499,7 @@ MODES = {
     "shrink": (shrink, lambda case: "is_faulty(" in case.source or "heard(" in case.source),
     "automatic": (automatic, _stays_small),
     "shrink-automatic": (shrink_automatic, lambda case: _stays_small(case) and _has_bug(case)),
+    "lean": (with_lean_bounds, _stays_small),
     "starved": (starved, _stays_small),
     "vacuity": (vacuity, lambda case: not case.truth({}).findings),
     "subclass": (claims.subclass, _always),
@@ -551,6 +560,7 @@ RAISE_BOUNDS = (
     "recovery-automatic",
     "native-automatic-recovery",
     "shrink-automatic",
+    "lean",
     "starved",
     "prove",
     "prove-any",

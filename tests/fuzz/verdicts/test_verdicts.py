@@ -58,6 +58,19 @@ def test_the_gate_passes_only_edits_that_keep_each_successor(tmp_path):
     assert run_seeds(range(2), lambda _: ["edits"], tmp_path)["edits: green and red"] >= 1
 
 
+def test_lean_bounds_match_the_oracle(tmp_path):
+    counts = run_seeds([2, 4, 7, 27], lambda _: ["lean"], tmp_path)
+    assert counts["lean: violated"]
+    assert counts["lean: holds"] + counts["lean: holds, complete"]
+
+
+@thin("native-views", "wide-views")
+@pytest.mark.parametrize("mode", ["native-views", "sparse-views", "packed-views", "wide-views"])
+def test_views_match_the_oracle(mode, tmp_path):
+    counts = run_seeds(range(6), lambda _: [mode], tmp_path)
+    assert any(name.startswith(f"{mode}: ") for name in counts)
+
+
 def test_overtime_and_lower_bounds_match_the_oracle(tmp_path):
     counts = run_seeds([0, 2, 4, 7, 27], lambda _: ["starved"], tmp_path)
     assert {name.removeprefix("starved: ") for name in counts if name.startswith("starved")} == {
