@@ -124,6 +124,12 @@ def test_a_small_budget_walks_fewer_rows_with_the_same_work_each():
     assert sum(run.allowance for run in many) <= lean.VIEWS_SECONDS
 
 
+def test_walks_shrink_no_group_unless_a_search_has_passed_with_it():
+    earlier = list_earlier(WalReconfig(), SearchNetwork.UNBOUNDED, 2)
+    runs = [outcome.run for outcome in perform_all(lean_runs(WalReconfig()).deepen(earlier, 0), Outcome)]
+    assert {(type(run), run.parameters["writers"]) for run in runs} == {(Walks, 2)}
+
+
 def first_walks(steps, seconds):
     return [Outcome(Walks({}, ""), SimpleNamespace(engine="native", generated_states=steps), cost=Cost(seconds))]
 

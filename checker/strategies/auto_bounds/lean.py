@@ -12,7 +12,6 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
-from functools import cached_property
 from itertools import count
 
 from ...core import Parameters
@@ -65,8 +64,7 @@ class LeanRuns:
         # A deadlock or a reachable state in a smaller cluster says nothing about the declared one.
         self._may_shrink = not (query.options.deadlock or query.options.go_on or query.asks_reachability)
 
-    @cached_property
-    def _rows(self) -> list[LeanRow]:
+    def _list_rows(self) -> list[LeanRow]:
         return list_lean_rows(self._bounds, may_shrink=self._may_shrink)
 
     def answer_instead(self, initial: Search) -> Schedule:
@@ -133,7 +131,9 @@ class LeanRuns:
         """Return the rows with deep rounds that no search has covered."""
         known = Known([*earlier, *self._outcomes], self._bounds.only_pruning)
         invalid = [outcome.run.parameters for outcome in self._outcomes if outcome.invalid]
-        deep = (row for row in self._rows if row.rounds in DEEP_ROUNDS or not self._bounds.round_counters)
+        # Only a small search can show cheaply that a model works with shrunk groups, or refute a run that needs them.
+        self._may_shrink &= any(outcome.is_exhaustive and outcome.run.stands_for for outcome in self._outcomes)
+        deep = (row for row in self._list_rows() if row.rounds in DEEP_ROUNDS or not self._bounds.round_counters)
         return [row for row in deep if not known.has_reached(row.parameters) and row.parameters not in invalid]
 
     def _search_briefly(
@@ -142,7 +142,7 @@ class LeanRuns:
         """Search each row, except those that are covered or lie above bounds that are `too_large`."""
         outcomes = list(earlier)
         unfinished = list(too_large)
-        for row in self._rows:
+        for row in self._list_rows():
             known = Known(outcomes, self._bounds.only_pruning)
             if known.has_reached(row.parameters) or any(is_within(lower, row.parameters) for lower in unfinished):
                 continue
@@ -153,7 +153,6 @@ class LeanRuns:
             if outcome.needs_declared:
                 # The model needs its declared groups. The first rows are small enough to refute that run.
                 self._may_shrink = False
-                del self._rows
                 outcomes.append((yield from settle_shrunk(outcome)))
                 yield from self._search_briefly(network, outcomes, unfinished)
                 return

@@ -40,6 +40,7 @@ from quorate.models.language.proofs import with_lemmas
 from quorate.models.semantics import System
 from quorate.traces import Replay
 
+from ...budgets import nothing
 from ...native.interned.forcing import tuned
 from ...reduction.sampling import poor_samples
 from ...support.packed import all_packed
