@@ -20,7 +20,7 @@ FRESH_SHARE = 64
 """One walk in this many begins in an initial state."""
 CONTENDERS = 8
 """The values of a view from which the rarest is continued."""
-PATIENCE = 24
+PATIENCE = 12
 """The steps after which a walk ends. Each new or shorter run halves those that it has used."""
 REPLACED_SHARE = 4
 """One run in this many replaces a saved one of the same length."""
