@@ -277,9 +277,19 @@ class Certified(Protocol):
 
 
 @pytest.mark.slow
-def test_long_walks_take_fewer_rounds_if_a_message_is_too_wide_and_say_so(monkeypatch):
+def test_long_walks_take_all_their_rounds_with_a_message_that_is_wider_than_a_word(monkeypatch):
     keep_only(monkeypatch, lambda run: False, walks_far=True)
     at_most_walks(monkeypatch, 64)
+    result = check_for(Certified())
+    assert (result.verdict, result.coverage.widest["rounds"], result.fallbacks) == ("holds", 15, ())
+    assert "cannot be compiled" not in " ".join(result.coverage.left_out)
+
+
+@pytest.mark.slow
+def test_long_walks_take_fewer_rounds_if_a_state_is_too_wide_and_say_so(monkeypatch):
+    keep_only(monkeypatch, lambda run: False, walks_far=True)
+    at_most_walks(monkeypatch, 64)
+    monkeypatch.setattr("quorate.checker.codegen.layout.pack.MAX_STATE_BITS", 256)
     result = check_for(Certified())
     assert (result.verdict, result.coverage.widest["rounds"], result.fallbacks) == ("holds", 7, ())
     assert "most walks above voters=3 rounds=6" in " ".join(result.coverage.left_out)
