@@ -20,7 +20,7 @@ LEAST_MEASURED_SECONDS = 0.6
 """The work below which those walks show only the cost of their set-up."""
 
 BUILD_SECONDS = 1.5
-"""What a run is expected to pay for its machine code."""
+"""The estimated nominal seconds to compile the model for one run."""
 
 SHORT_TRY_SECONDS = 1.2
 """The allowance of a row for which the budget has no room."""

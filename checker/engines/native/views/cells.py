@@ -35,7 +35,7 @@ CERTAIN_BITS = 16
 """Chances and priorities are fractions with this many bits."""
 NO_PRIORITY = -(1 << 40)
 NEW_VALUE_PRIORITY = 1 << 24
-"""What a step gains if it leads to a new or shorter run. An omitted one still stays behind the others."""
+"""The priority added to a step that reaches a new value, or a known one sooner. Omitted actions still rank last."""
 FINDING_PRIORITY = 1 << 41
 
 MAX_VALUES = 1 << 15
@@ -131,7 +131,7 @@ NAMES = 6
 """For each entry, its name or 0. PRIORITIES has its priority."""
 PRIORITIES = 7
 BIASES = 8
-"""For each title, what this walk adds to its priorities. ALIKE has the number of its entries in this state."""
+"""For each title, this walk's offset to its priorities. ALIKE has the number of its entries in this state."""
 ALIKE = 9
 ENABLED_COUNTS = 10
 """For each title, the states in which it was enabled."""
@@ -181,7 +181,7 @@ IDLE_STEPS = 37
 IDLE_WALKS = 38
 AGE = 39
 DRIFT = 40
-"""What this walk adds to a new priority for each step of its AGE. More favours the newly enabled steps."""
+"""The priority added to a newly enabled step for each step that the walk has taken. It favours recent steps."""
 STAMP = 41
 STALE_FIELDS = 42
 """Mask of the fields whose DIGESTS may be those of a successor."""
