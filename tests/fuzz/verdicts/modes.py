@@ -5,7 +5,6 @@ A mode takes a `Case` and bounds, raises `MismatchError` if the oracle refutes t
 
 import re
 from collections import defaultdict
-from dataclasses import replace
 from functools import partial
 from itertools import islice
 from random import Random
@@ -13,16 +12,9 @@ from tempfile import TemporaryDirectory
 from unittest.mock import patch
 
 from quorate.checker import check, check_for, prove, replay
-from quorate.checker.codegen.layout import network
-from quorate.checker.core import Ceiling, Limits, NotReducible, Options, Scale, Verdict, WalkOptions
-from quorate.checker.core.focus import Focus, WalkStyle
+from quorate.checker.core import Ceiling, Limits, NotReducible, Options, Scale, Verdict
 from quorate.checker.core.results.proof import Answer
-from quorate.checker.engines.native import running
 from quorate.checker.engines.native.tables import passes
-from quorate.checker.engines.native.views.search import ViewWalks
-from quorate.checker.engines.native.walks.cells import GRADUAL_FAMILY
-from quorate.checker.engines.native.walks.linking import WALK_KERNELS
-from quorate.checker.engines.native.walks.simulation import NativeWalker
 from quorate.checker.frontend import compile_model
 from quorate.checker.pipeline import goal_check, reviews, safety_check, single_search
 from quorate.checker.pipeline.real_time import without_impossible
@@ -30,7 +22,7 @@ from quorate.checker.pipeline.reviews.vacuity import find_vacuous_properties
 from quorate.checker.runtime.meter import STEP_SECONDS
 from quorate.checker.strategies import network_levels
 from quorate.checker.strategies.auto_bounds import extended_budget, initial, lean
-from quorate.checker.strategies.exhaustive import explore, run_on_engine
+from quorate.checker.strategies.exhaustive import explore
 from quorate.checker.strategies.problem import build_problem
 from quorate.checker.strategies.recovery import machine_code
 from quorate.checker.strategies.traces import shrinking
@@ -58,13 +50,11 @@ from .paths import compare_paths
 from .property_edits import edited_properties
 from .recovery.claims import confirm_goals
 from .shrinking import shrink_automatic
+from .walk_modes import views, walks
 from .work import brief_goal_checks
 
 PROOF_SECONDS = 5
 """The solver's limit. A proof that reaches it is only counted."""
-
-TINY_STATES = 50
-"""The states up to which walks by views must visit them all."""
 
 
 def _check(case, bounds, engine="reference", **options):
@@ -181,40 +171,6 @@ def sampled(case, bounds):
         with poor_samples(4):
             any_crashes(case, bounds, "native")
     return whole.verdict.value
-
-
-def walks(case, bounds):
-    """Take each kind of walk that seeks values, in a small bag. They may miss a violation, but not invent one."""
-    problem = build_problem(compile_model(case.model), case.model(**bounds), None)
-    plain = Focus(style=WalkStyle.BY_VALUES, prunes_overflow=True, counters=tuple(case.numbers))
-    by_rounds = replace(plain, style=WalkStyle.BY_ROUNDS)
-    # Every other set of messages is kept in slots, behind a filter.
-    names = "MAX_BIT_STORE_SIZE", "BITS_PER_BROADCAST", "MAX_WIDE_BIT_STORE_SIZE"
-    limits = {name: getattr(network, name) if len(case.source) % 2 else 0 for name in names}
-    # Only the second family of gradual walks imitates.
-    for focus, count in ((replace(plain, style=WalkStyle.GRADUAL), 2 * GRADUAL_FAMILY), (by_rounds, 512), (plain, 512)):
-        walker = partial(NativeWalker, walks=WalkOptions(count, 60))
-        options = Options(threads=1, brief=True, focus=focus)
-        with patch.object(running, "MAX_WALK_SLOTS", 3), patch.multiple(network, **limits):
-            result = run_on_engine("native", problem, options, None, walker, kernels=WALK_KERNELS).result()
-        for violation in without_impossible(result).violations:
-            case.confirm_violation(violation, bounds)
-    return "missed" if case.truth(bounds).findings and not result.violations else result.verdict.value
-
-
-def views(case, bounds):
-    """Walk by views. They may not invent a violation, and in a tiny state space they may not miss one."""
-    problem = build_problem(compile_model(case.model), case.model(**bounds), None)
-    walker = partial(NativeWalker, walks=WalkOptions(4096, 60), task=ViewWalks)
-    result = run_on_engine("native", problem, Options(threads=1, brief=True), None, walker).result()
-    for violation in without_impossible(result).violations:
-        case.confirm_violation(violation, bounds)
-    truth = case.truth(bounds)
-    if result.violations or not truth.findings:
-        return result.verdict.value
-    if truth.exhaustive and len(truth.states) <= TINY_STATES:
-        raise MismatchError("views miss a violation", f"the oracle finds {sorted(truth.findings)} at {bounds}")
-    return "missed"
 
 
 def any_crashes(case, bounds, engine="reference"):
