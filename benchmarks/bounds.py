@@ -55,6 +55,8 @@ from quorate.checker.core.runs import Outcome
 from quorate.checker.frontend import compile_model
 from quorate.checker.loading.bundled import everything
 from quorate.checker.runtime.pool import map_unordered, run_forked
+from quorate.checker.semantics import System
+from quorate.checker.semantics.properties import properties
 from quorate.checker.strategies.auto_bounds.driver import AutomaticCheck
 from quorate.checker.strategies.bounds.facts import Bounds
 from quorate.checker.strategies.query import SearchQuery
@@ -63,8 +65,6 @@ from quorate.checker.strategies.schedules import Work, is_violation
 from quorate.models.language import Process, Protocol
 from quorate.models.mutants import MUTANTS
 from quorate.models.mutants.mutant import Mutant
-from quorate.models.semantics import System
-from quorate.models.semantics.properties import properties
 from quorate.traces.replaying.partial_replay import PartialReplayer
 
 from .cases import CASES_FOLDER

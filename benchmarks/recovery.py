@@ -25,6 +25,10 @@ from quorate.checker.frontend import compile_model
 from quorate.checker.loading.bundled import everything
 from quorate.checker.pipeline.recovery import plan_enumeration
 from quorate.checker.pipeline.request import BoundsMode, CheckRequest
+from quorate.checker.semantics import System
+from quorate.checker.semantics.recovery import RecoveryChecker, RecoveryScope
+from quorate.checker.semantics.recovery.search import RecoverySearch
+from quorate.checker.semantics.retransmissions import retransmitting
 from quorate.checker.strategies.exhaustive import explore
 from quorate.checker.strategies.network_levels import check_unbounded_with_fallback
 from quorate.checker.strategies.problem import build_problem
@@ -34,10 +38,6 @@ from quorate.checker.strategies.recovery.machine_code import MachineSearches, Sw
 from quorate.checker.strategies.recovery.undecided import Patience
 from quorate.models.language import Protocol
 from quorate.models.language.recovery import recovery_goals
-from quorate.models.semantics import System
-from quorate.models.semantics.recovery import RecoveryChecker, RecoveryScope
-from quorate.models.semantics.recovery.search import RecoverySearch
-from quorate.models.semantics.retransmissions import retransmitting
 
 MODELS = ("pbft", "hotstuff", "tendermint", "epaxos", "raft.etcd", "viewstamped_stable_view")
 

@@ -14,9 +14,9 @@ from collections.abc import Callable
 from types import FrameType
 from typing import Any
 
+from ..checker.semantics.domains import SparseMap
 from ..models.language import Map
 from ..models.language.tracing import TraceFunction, Tracing
-from ..models.semantics.domains import SparseMap
 
 FREE_STATES = 1000
 """Number of states at the start of a log in which everything is evaluated."""

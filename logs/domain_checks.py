@@ -5,10 +5,10 @@ from __future__ import annotations
 from collections.abc import Callable, Sequence
 from typing import Any
 
+from ..checker.semantics import Domain, OutOfDomainError
+from ..checker.semantics.domains import MapDomain, OptionalDomain, RecordDomain, SequenceDomain, SetDomain
+from ..checker.semantics.state import freeze_value
 from ..models.language import Map
-from ..models.semantics import Domain, OutOfDomainError
-from ..models.semantics.domains import MapDomain, OptionalDomain, RecordDomain, SequenceDomain, SetDomain
-from ..models.semantics.state import freeze_value
 from .unbounded import unbounded
 
 UpdateCheck = Callable[[Any, Any], Any]

@@ -5,11 +5,11 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 from typing import Any
 
+from ..checker.semantics import Domain, OutOfDomainError
+from ..checker.semantics.domains import NamedDomain
+from ..checker.semantics.state import freeze_value
 from ..models.language import ModelError, Ref
 from ..models.language.errors import suggest_names
-from ..models.semantics import Domain, OutOfDomainError
-from ..models.semantics.domains import NamedDomain
-from ..models.semantics.state import freeze_value
 from ..traces.stored.values import get_record_fields
 from .events import DISK_FATES, BacksUp, Begins, Crashes, Looks, Observation, Receives, Saves, Sent, Size, Takes
 from .formatting import format_value

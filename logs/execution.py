@@ -8,13 +8,13 @@ from itertools import compress, count
 from operator import is_not
 from typing import Any
 
+from ..checker.semantics import Kind, OutOfDomainError, State, Step, System
+from ..checker.semantics.interruptions import unsent_choices
+from ..checker.semantics.shape import Shape
+from ..checker.semantics.state import Locals, freeze_value
 from ..models.language import Crash, Fifo, Map, Process, Ref
 from ..models.language.decorators import Disabled
 from ..models.language.tracing import Tracing
-from ..models.semantics import Kind, OutOfDomainError, State, Step, System
-from ..models.semantics.interruptions import unsent_choices
-from ..models.semantics.shape import Shape
-from ..models.semantics.state import Locals, freeze_value
 from ..traces.explanation.why.decisions import StepAnalysis
 from ..traces.explanation.why.statements import BoundStep
 from .domain_checks import UpdateCheck, update_check

@@ -6,8 +6,8 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import fields
 from typing import Any
 
+from ..checker.semantics.state import Locals
 from ..models.language import Map
-from ..models.semantics.state import Locals
 from ..traces.display.model_values import show
 from .events import BacksUp, Begins, Crashes, Looks, Observation, Receives, Saves, Sent, Size, Takes
 from .messages import Packet

@@ -5,8 +5,8 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import Any, NamedTuple
 
+from ..checker.semantics.state import Locals
 from ..models.language import Crash, Ref
-from ..models.semantics.state import Locals
 from .messages import Packet
 from .network import NetworkState
 from .steps import LocalMove

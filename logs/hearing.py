@@ -7,14 +7,14 @@ from functools import cache
 from itertools import islice
 from typing import Any
 
+from ..checker.semantics import Domain
+from ..checker.semantics.domains import RecordDomain
+from ..checker.semantics.shape import Shape
+from ..checker.semantics.state import freeze_value
 from ..models.language import MessageSet, ModelError, Ref
 from ..models.language.excuses import ExcusingModel
 from ..models.language.process import Where
 from ..models.language.records import is_signed
-from ..models.semantics import Domain
-from ..models.semantics.domains import RecordDomain
-from ..models.semantics.shape import Shape
-from ..models.semantics.state import freeze_value
 from .messages import MessageIndex, Packet
 from .steps import StepCall
 from .unbounded import MAX_SAMPLES, sample_values, unbounded

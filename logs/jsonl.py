@@ -5,10 +5,10 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Mapping
 from typing import Any
 
+from ..checker.semantics import Domain
+from ..checker.semantics.domains import IntDomain, NamedDomain
 from ..models.language import Ref
 from ..models.language.errors import suggest_names
-from ..models.semantics import Domain
-from ..models.semantics.domains import IntDomain, NamedDomain
 from ..traces.errors import Json, TraceError, abbreviate_json, as_object, join_pointer, make_mismatch_error
 from ..traces.stored.values import decode, get_record_fields
 from .events import DISK_FATES, BacksUp, Begins, Crashes, Looks, Observation, Receives, Saves, Sent, Size, Takes

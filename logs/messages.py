@@ -11,9 +11,9 @@ from dataclasses import dataclass
 from itertools import count
 from typing import TYPE_CHECKING, Any
 
+from ..checker.semantics.shape import HandlerShape
+from ..checker.semantics.state import freeze_value
 from ..models.language import Ref
-from ..models.semantics.shape import HandlerShape
-from ..models.semantics.state import freeze_value
 from .events import Receives, Size
 from .signature import ProcessSignature
 from .unbounded import is_collection, unbounded

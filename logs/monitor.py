@@ -7,11 +7,11 @@ from dataclasses import dataclass
 from functools import partial
 from typing import Any
 
+from ..checker.semantics import OutOfDomainError, Step
+from ..checker.semantics.mutable import freezing
+from ..checker.semantics.properties import properties
+from ..checker.semantics.shape import Shape
 from ..models.language.decorators import Disabled
-from ..models.semantics import OutOfDomainError, Step
-from ..models.semantics.mutable import freezing
-from ..models.semantics.properties import properties
-from ..models.semantics.shape import Shape
 from .budget import FREE_SIZE, Budget, OverBudget, size_of
 from .domain_checks import update_check
 from .equivalents import equivalent_history, equivalent_property

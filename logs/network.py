@@ -12,10 +12,10 @@ from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 from typing import Any
 
+from ..checker.semantics.shape import Shape
 from ..models.language import Bag, Fifo, MessageSet, ModelError
 from ..models.language.arithmetic import names_in
 from ..models.language.domains import Bound
-from ..models.semantics.shape import Shape
 from .messages import Packet
 from .steps import LocalMove
 

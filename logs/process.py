@@ -11,10 +11,10 @@ from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import replace
 from typing import Any
 
+from ..checker.semantics import OutOfDomainError
+from ..checker.semantics.state import Locals, freeze_value
 from ..models.language import Crash, LostDisk, ModelError, RestoredDisk
 from ..models.language.decorators import Disabled
-from ..models.semantics import OutOfDomainError
-from ..models.semantics.state import Locals, freeze_value
 from .events import DISK_FATES, BacksUp, Begins, Crashes, Looks, Observation, Receives, Saves, Sent, Takes
 from .execution import ProcessExecutor
 from .limits import SearchLimitError

@@ -6,11 +6,11 @@ from collections.abc import Iterator
 from dataclasses import dataclass, replace
 from itertools import islice
 
+from ..checker.semantics import OutOfDomainError
+from ..checker.semantics.locate import trace_assignments
 from ..models.language import Place, RestoredDisk
 from ..models.language.decorators import Disabled
 from ..models.language.excuses import ExcusingModel
-from ..models.semantics import OutOfDomainError
-from ..models.semantics.locate import trace_assignments
 from ..traces.display.model_values import format_source_path
 from ..traces.explanation.why import StopSite, explain_assertion, explain_guard
 from .events import BacksUp, Crashes, Looks, Observation, Receives, Sent, Size

@@ -6,10 +6,7 @@ from collections.abc import Iterable, Sequence
 from contextlib import suppress
 from typing import Any
 
-from ..models.language import Bag, Crash, ModelError, Protocol, Ref
-from ..models.language.arithmetic import names_in
-from ..models.language.faults import byzantine_parameters
-from ..models.semantics import (
+from ..checker.semantics import (
     Cut,
     Envelope,
     Interruption,
@@ -21,8 +18,11 @@ from ..models.semantics import (
     StepFailed,
     System,
 )
-from ..models.semantics.domains import NamedDomain
-from ..models.semantics.network import NetworkFull
+from ..checker.semantics.domains import NamedDomain
+from ..checker.semantics.network import NetworkFull
+from ..models.language import Bag, Crash, ModelError, Protocol, Ref
+from ..models.language.arithmetic import names_in
+from ..models.language.faults import byzantine_parameters
 from ..traces import ASSUMED, Moment, Trace
 from ..traces.stored.steps import get_restart_parameters, get_step_parameters
 from .global_state import GlobalState

@@ -7,11 +7,11 @@ import re
 from collections.abc import Iterable, Mapping
 from typing import Any
 
+from ..checker.semantics import Domain
+from ..checker.semantics.domains import IntDomain, NamedDomain, SequenceDomain
+from ..checker.semantics.shape import HandlerShape, MethodShape, Shape
 from ..models.language import Crash, ModelError, Ref
 from ..models.language.errors import suggest_names
-from ..models.semantics import Domain
-from ..models.semantics.domains import IntDomain, NamedDomain, SequenceDomain
-from ..models.semantics.shape import HandlerShape, MethodShape, Shape
 from ..traces.stored.values import get_record_fields
 
 MAX_CHOICES = 64

@@ -5,9 +5,9 @@ from __future__ import annotations
 from dataclasses import dataclass, field
 from typing import Any, NamedTuple
 
+from ..checker.semantics import Kind, Step
+from ..checker.semantics.state import Locals
 from ..models.language import Crash, Ref
-from ..models.semantics import Kind, Step
-from ..models.semantics.state import Locals
 from .events import Observation
 from .messages import Packet
 

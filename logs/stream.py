@@ -6,8 +6,8 @@ import json
 from collections.abc import Callable, Iterator
 from typing import Any
 
+from ..checker.semantics.json_input import describe_json_error, ends_early, parse_number
 from ..models.language import ModelError
-from ..models.semantics.json_input import describe_json_error, ends_early, parse_number
 from ..traces.errors import TraceError
 from ..traces.explanation.why import explain_failure
 from .events import Observation

@@ -7,10 +7,10 @@ from contextlib import suppress
 from functools import cached_property
 from typing import Any
 
+from ..checker.semantics import Outcome, System
+from ..checker.semantics.shape import Shape
+from ..checker.semantics.state import Locals
 from ..models.language import Crash, ModelError, Ref, RestoredDisk
-from ..models.semantics import Outcome, System
-from ..models.semantics.shape import Shape
-from ..models.semantics.state import Locals
 from .budget import OverBudget
 from .execution import ProcessExecutor
 from .formatting import format_call, format_message

@@ -7,15 +7,15 @@ from functools import cache, partial
 from itertools import count, islice
 from typing import Any, NamedTuple
 
+from ..checker.semantics import Domain, View
+from ..checker.semantics.domains import NamedDomain
+from ..checker.semantics.hidden_fields import watch_fields
+from ..checker.semantics.mutable import Converter
+from ..checker.semantics.shape import Shape
+from ..checker.semantics.state import Locals
 from ..models.language import Process, Ref
 from ..models.language.fields import FieldDeclaration
 from ..models.language.protocol import Sent
-from ..models.semantics import Domain, View
-from ..models.semantics.domains import NamedDomain
-from ..models.semantics.hidden_fields import watch_fields
-from ..models.semantics.mutable import Converter
-from ..models.semantics.shape import Shape
-from ..models.semantics.state import Locals
 from .budget import FREE_SIZE, OverBudget, size_of
 from .global_state import GlobalState
 from .messages import MessageIndex, Packet

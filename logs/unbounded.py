@@ -9,8 +9,8 @@ from dataclasses import dataclass, replace
 from functools import singledispatch
 from typing import Any, cast
 
-from ..models.semantics import Domain
-from ..models.semantics.domains import (
+from ..checker.semantics import Domain
+from ..checker.semantics.domains import (
     IntDomain,
     MapDomain,
     OptionalDomain,

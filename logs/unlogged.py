@@ -6,9 +6,9 @@ from collections.abc import Collection, Hashable, Iterator
 from contextlib import suppress
 from itertools import islice
 
+from ..checker.semantics.traversal import BreadthFirst
 from ..models.language import ModelError
 from ..models.language.excuses import ExcusingModel
-from ..models.semantics.traversal import BreadthFirst
 from .limits import SearchLimitError
 from .process import ProcessValidator, delivery_call, empty_prefixes
 from .steps import LocalState, LocalTransition, LogStep, StepCall

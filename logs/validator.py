@@ -6,12 +6,12 @@ from collections import defaultdict
 from collections.abc import Iterable
 from typing import Any
 
+from ..checker.semantics import View
+from ..checker.semantics.facts import facts_of
+from ..checker.semantics.faults import validate_faults
+from ..checker.semantics.shape import Shape
 from ..models.language import Byzantine, ModelError, Protocol, Ref
 from ..models.language.errors import place_of_attribute, suggest_names
-from ..models.semantics import View
-from ..models.semantics.facts import facts_of
-from ..models.semantics.faults import validate_faults
-from ..models.semantics.shape import Shape
 from .event_checks import EventChecker
 from .events import BacksUp, Begins, Crashes, Looks, Observation, Receives, Sent, Takes
 from .execution import ProcessExecutor

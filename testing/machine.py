@@ -8,8 +8,8 @@ from typing import NamedTuple, cast
 from hypothesis import strategies as st
 from hypothesis.stateful import RuleBasedStateMachine, initialize, rule
 
+from ..checker.semantics import Outcome, State, Step, System, Tried
 from ..models.language import Protocol
-from ..models.semantics import Outcome, State, Step, System, Tried
 from ..traces.display.encoded_values import format_encoded_step
 from ..traces.stored.evidence import encode_step_in, find_evidence
 

@@ -12,7 +12,7 @@ ROOT = Path(__file__).parent.parent
 
 LAYERS = [
     ["models/language", "asyncio_node"],
-    ["models/semantics", "invariants", "checker/runtime"],
+    ["checker/semantics", "invariants", "checker/runtime"],
     ["models", "traces", "checker/ir", "checker/nodes"],
     ["checker/plots"],
     ["logs", "checker/frontend", "checker/core"],

@@ -19,10 +19,10 @@ import pytest
 from quorate.checker import check
 from quorate.checker.core import verify_and_explain
 from quorate.checker.loading.model import load
+from quorate.checker.semantics import PropertyEvaluator, System
+from quorate.checker.semantics.evaluator import violated_properties
 from quorate.models.language import Protocol
 from quorate.models.mutants import MUTANTS
-from quorate.models.semantics import PropertyEvaluator, System
-from quorate.models.semantics.evaluator import violated_properties
 from quorate.traces import Moment, Trace
 
 from .manual import quoted

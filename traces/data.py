@@ -8,11 +8,11 @@ from decimal import Decimal
 from functools import cached_property
 from typing import TYPE_CHECKING, Any, NamedTuple
 
+from ..checker.semantics import State, System
+from ..checker.semantics.properties import properties
+from ..checker.semantics.recovery import UNRESTRICTED, RecoveryScope
 from ..models.language.phases import Phase
 from ..models.language.protocol import source_class, substituted_processes
-from ..models.semantics import State, System
-from ..models.semantics.properties import properties
-from ..models.semantics.recovery import UNRESTRICTED, RecoveryScope
 from .errors import Json
 from .explanation.abstract_steps import describe_abstract_steps
 from .explanation.operations import Interval, list_intervals

@@ -8,8 +8,8 @@ from dataclasses import dataclass, field
 from enum import Enum, auto
 from typing import Literal, NamedTuple, Protocol
 
-from ..models.semantics import Envelope, Outcome, State, Step, System
-from ..models.semantics import Kind as StepKind
+from ..checker.semantics import Envelope, Outcome, State, Step, System
+from ..checker.semantics import Kind as StepKind
 
 Kind = Literal["invariant", "step invariant", "assertion", "deadlock", "stuck", "temporal", "error", "run"]
 """The kind of violation at the end of a trace. `error` is a model error; `run` means no violation.

@@ -9,7 +9,6 @@ from typing import Any
 import click
 
 from ...models.language.parameters import format_parameter_value
-from ...models.semantics.timers.timing import declared_only
 from ...traces.display.changes import FieldChange, diff_states, list_changed_parts
 from ...traces.display.encoded_values import format_encoded, format_encoded_message, format_encoded_step
 from ...traces.display.model_values import format_bounds, pluralise
@@ -18,6 +17,7 @@ from ..reporting import coverage_text
 from ..reporting.text import format_labelled_rows
 from ..reporting.verdicts import VERDICT_WIDTH, format_label
 from ..runtime.exit_status import ExitStatus
+from ..semantics.timers.timing import declared_only
 from ..workflows.compare.comparison import Comparison, ComparisonVerdict, abbreviate
 from ..workflows.compare.difference import Difference, StepOutcome
 

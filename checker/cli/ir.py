@@ -7,11 +7,11 @@ from pathlib import Path
 import click
 
 from ...models.language import Protocol
-from ...models.semantics import PropertyEvaluator, System
 from ..frontend import compile_model
 from ..ir.printer import show
 from ..loading.model import ModelSpec
 from ..reporting.output import require_writable, write_output
+from ..semantics import PropertyEvaluator, System
 from . import options
 from .command import Subcommand
 

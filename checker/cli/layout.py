@@ -9,7 +9,6 @@ from typing import Any
 import click
 
 from ...models.language import Protocol
-from ...models.semantics import System
 from ...traces.display.model_values import format_bounds, pluralise
 from ..codegen.layout.ceiling import CeilingSystem
 from ..codegen.layout.pack import Packing
@@ -20,6 +19,7 @@ from ..frontend import compile_model
 from ..loading.model import ModelSpec
 from ..loading.parameters import parameter_to_json
 from ..reporting.console import print_stdout
+from ..semantics import System
 from . import options
 from .command import Subcommand
 

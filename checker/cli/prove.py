@@ -13,7 +13,6 @@ import click
 from ...models.language import ModelError, Protocol
 from ...models.language.proofs import with_proofs_defining
 from ...models.language.protocol import as_instance_of
-from ...models.semantics import System
 from ...traces import Trace
 from ...traces.display.summaries import property_summaries
 from ..core import LimitExceeded
@@ -24,6 +23,7 @@ from ..reporting.proof_brief import brief_report, format_news
 from ..reporting.proof_json import as_json
 from ..reporting.proof_text import ProofReport, counterexamples, report, summary
 from ..runtime.exit_status import ExitStatus
+from ..semantics import System
 from . import options
 from .command import Subcommand
 from .driver import OutputOptions, ResultRenderer, relativise_paths, relativise_warnings, run_and_report

@@ -8,12 +8,12 @@ from dataclasses import replace
 from functools import partial
 from typing import Any, NamedTuple, cast
 
-from ...models.semantics import System
-from ...models.semantics.retransmissions import takes_retransmissions
 from .. import ir
 from ..core import Options
 from ..ir.provenance import model_key
 from ..runtime.cache import sources_are_current
+from ..semantics import System
+from ..semantics.retransmissions import takes_retransmissions
 from .dialect import default_folder, engine_key, start_compiler_early
 from .dialect.module import BOUNDS
 from .layout.ceiling import CeilingSystem, raise_to_ceiling

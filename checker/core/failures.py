@@ -5,11 +5,11 @@ from __future__ import annotations
 import copy
 
 from ...models.language import ModelError, Place, Ref
-from ...models.semantics import OutOfDomainError
-from ...models.semantics.domains import IntDomain, MapDomain
-from ...models.semantics.locate import locate_assignment, locate_method
-from ...models.semantics.mutable import MISPLACED_NONE
 from ...traces import Trace
+from ..semantics import OutOfDomainError
+from ..semantics.domains import IntDomain, MapDomain
+from ..semantics.locate import locate_assignment, locate_method
+from ..semantics.mutable import MISPLACED_NONE
 from .source_files import locate_exception
 
 

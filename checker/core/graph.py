@@ -6,9 +6,9 @@ from collections.abc import Iterable
 from typing import TYPE_CHECKING
 
 from ...models.language import ModelError, Protocol
-from ...models.semantics import Cut, Outcome, PropertyEvaluator, PropertyFailed, State, Step, StepFailed, System
 from ...traces.display.model_values import format_bounds, show
 from ...traces.stored.states import encode_state, without_generated
+from ..semantics import Cut, Outcome, PropertyEvaluator, PropertyFailed, State, Step, StepFailed, System
 from .source_files import locate_exception
 
 if TYPE_CHECKING:

@@ -6,10 +6,10 @@ from abc import ABC, abstractmethod
 from collections.abc import Callable, Iterable, Sequence
 from typing import Protocol
 
-from ...models.semantics import Cut, Outcome, PropertyFailed, State, Step, StepFailed
-from ...models.semantics.temporal import Atom, TemporalSpecification
 from ...traces import Moment
 from ..runtime.stop import LimitExceeded, Stop
+from ..semantics import Cut, Outcome, PropertyFailed, State, Step, StepFailed
+from ..semantics.temporal import Atom, TemporalSpecification
 from .counterexamples.finding import Finding, Findings, failed_step
 from .failures import SelfCheckFailed
 from .limits import Limits

@@ -6,10 +6,10 @@ from dataclasses import dataclass, replace
 
 from ...models.language import ModelError, Protocol
 from ...models.language.faults import byzantine_parameters
-from ...models.semantics import PropertyFailed, State, System
 from ...traces import Recording, Replay, Replayed, Source, Trace, open_recording
 from ...traces import replay as follow
 from ...traces.replaying.violations import InductionHypothesis
+from ..semantics import PropertyFailed, State, System
 
 
 @dataclass(frozen=True)

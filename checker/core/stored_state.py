@@ -8,7 +8,7 @@ from functools import cached_property
 from typing import Any, NamedTuple
 
 from ...models.language.fields import StorageClass
-from ...models.semantics import Envelope, State, System
+from ..semantics import Envelope, State, System
 
 
 class FieldPosition(NamedTuple):

@@ -6,8 +6,8 @@ from collections.abc import Iterable, Iterator
 from enum import Enum
 
 from ...models.language.enums import enum_members
-from ...models.semantics import domains as d
-from ...models.semantics.shape import MethodShape, Shape
+from ..semantics import domains as d
+from ..semantics.shape import MethodShape, Shape
 from .compiled import ValueEncoder, member_name
 from .parts import Part, Role, make_form, make_name
 

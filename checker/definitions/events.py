@@ -7,10 +7,10 @@ from enum import Enum, auto
 from typing import NamedTuple
 
 from ...models.language.fields import StorageClass
-from ...models.semantics.timers.timing import is_generated_file
 from .. import ir
 from ..frontend.build import is_check
 from ..ir.callgraph import walk_reachable
+from ..semantics.timers.timing import is_generated_file
 from .compiled import field_names, local_name
 from .parts import make_name, split_name
 

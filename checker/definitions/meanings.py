@@ -14,7 +14,7 @@ from ...models.language import Protocol
 from ...models.language.enums import enum_members
 from ...models.language.parameters import Derived, source_parameters
 from ...models.language.records import is_record_like, record_fields
-from ...models.semantics.shape import Shape
+from ..semantics.shape import Shape
 from .compiled import ValueEncoder, member_name
 from .declarations import list_classes, list_fields
 from .parts import Part, Role, make_form, make_name

@@ -19,10 +19,10 @@ from ...models.language.hints import own_attributes
 from ...models.language.recovery import RecoveryGoal, RecoveryRole, recovery_goals, recovery_roles
 from ...models.language.sources import nested_code
 from ...models.language.temporal import FairnessDeclaration, fairness_settings, temporal_declarations
-from ...models.semantics.properties import Property, properties
-from ...models.semantics.shape import Shape
-from ...models.semantics.timers.timing import ASSUMPTION
 from ..frontend import compile_model
+from ..semantics.properties import Property, properties
+from ..semantics.shape import Shape
+from ..semantics.timers.timing import ASSUMPTION
 from .compiled import ValueEncoder
 from .declarations import list_choices, list_declarations, list_fields, list_stored_classes
 from .interpreted import STEP_ROLES, Members, SourceEncoder, function_name, has_assertion, is_in_language

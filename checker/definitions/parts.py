@@ -16,7 +16,7 @@ from typing import NamedTuple
 from urllib.parse import quote, unquote
 
 from ...models.language.errors import PLUMBING, as_written
-from ...models.semantics.timers.timing import HIDDEN
+from ..semantics.timers.timing import HIDDEN
 
 SCHEME = 2
 """The version of the forms. A stored definition of another one is ignored."""

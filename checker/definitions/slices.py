@@ -13,9 +13,9 @@ from collections.abc import Collection, Iterable, Iterator, Sequence
 from functools import cached_property
 from typing import NamedTuple
 
-from ...models.semantics.client_history import INVOCATIONS
 from .. import ir
 from ..ir.callgraph import walk_reachable
+from ..semantics.client_history import INVOCATIONS
 from .compiled import CodeEncoder, field_names, is_generated, local_name
 from .events import Event, EventKind, Test, are_exclusive, as_test, list_events
 from .parts import ANY_EFFECT, Part, Role, make_form, split_name

@@ -7,9 +7,9 @@ from dataclasses import replace
 from typing import NamedTuple
 
 from ...models.language import ModelError, Protocol
-from ...models.semantics import Step
 from ...traces import Recording, Trace
 from ...traces.data import StoredDefinition
+from ..semantics import Step
 from .model import Definitions
 from .parts import NO_RENAMES, SCHEME, Changes, Definition, Part, Role, list_changes, make_name, split_name
 

@@ -17,8 +17,8 @@ from ...models.language import ModelError
 from ...models.language.hints import signature_of
 from ...models.language.origins import is_bundled_file
 from ...models.language.sources import walk_ast_statements
-from ...models.semantics.lineage import is_bundled_class
 from .. import ir
+from ..semantics.lineage import is_bundled_class
 from .declarations.symbols import find_method
 from .declarations.types import format_annotation
 from .statements.functions import FunctionCompiler

@@ -21,13 +21,13 @@ from ...models.language.proofs import premises_of
 from ...models.language.records import is_signed
 from ...models.language.temporal import temporal_predicates
 from ...models.language.values import MapDefault
-from ...models.semantics.properties import interface
-from ...models.semantics.retransmissions import retransmitting, takes_retransmissions
-from ...models.semantics.shape import action_names
 from .. import ir
 from ..ir.callgraph import reachable_functions
 from ..ir.timers import is_timer, peers_of
 from ..ir.verify import verify
+from ..semantics.properties import interface
+from ..semantics.retransmissions import retransmitting, takes_retransmissions
+from ..semantics.shape import action_names
 from .aliasing.objects import declared as declared_value
 from .aliasing.objects import forget_field_hints
 from .blame import blame_overrides

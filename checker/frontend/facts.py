@@ -5,8 +5,8 @@ from __future__ import annotations
 from ...models.language import ModelError, Protocol
 from ...models.language.external import is_external
 from ...models.language.timers import RunningTimer
-from ...models.semantics.facts import ModelFacts
 from ..ir.facts import find_facts
+from ..semantics.facts import ModelFacts
 from .caching.translations import translation_of
 
 

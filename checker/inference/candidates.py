@@ -8,10 +8,10 @@ from functools import cached_property
 from random import Random
 
 from ...models.language import Protocol
-from ...models.semantics import State, System
-from ...models.semantics.properties import properties
-from ...models.semantics.views import View
 from .. import ir
+from ..semantics import State, System
+from ..semantics.properties import properties
+from ..semantics.views import View
 from .derivation import derive_templates
 from .grammar import MAX_LITERALS, Grammar
 from .logs import LogTemplates, relevant_lists

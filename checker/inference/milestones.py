@@ -7,7 +7,7 @@ from collections.abc import Collection, Iterable, Mapping
 from dataclasses import fields, is_dataclass
 from random import Random
 
-from ...models.semantics import State, System
+from ..semantics import State, System
 
 Logs = tuple[tuple[tuple[int, ...], ...], ...]
 """The numbers in each item of each log."""

@@ -12,13 +12,13 @@ from ...models.language import Bag, Cluster, Fifo, Protocol
 from ...models.language.arithmetic import names_in
 from ...models.language.parameters import without_derived
 from ...models.language.protocol import try_parameters
-from ...models.semantics import Outcome, State, Step, System
-from ...models.semantics.steps import Kind
-from ...models.semantics.views import View
-from ...models.semantics.walks import advance, candidate_steps
 from .. import ir
 from ..engines.symbolic.context import EncodingContext
 from ..engines.symbolic.deadline import Cost, spend
+from ..semantics import Outcome, State, Step, System
+from ..semantics.steps import Kind
+from ..semantics.views import View
+from ..semantics.walks import advance, candidate_steps
 from .milestones import Milestones
 
 WALK_STEPS = 50

@@ -15,13 +15,13 @@ from dataclasses import dataclass, field, replace
 from typing import NamedTuple
 
 from ...models.language import ModelError, Protocol
-from ...models.semantics import State
 from .. import ir
 from ..engines.symbolic.context import EncodingContext
 from ..engines.symbolic.deadline import Deadline
 from ..engines.symbolic.networks.sets import MAX_DENSE_MESSAGES
 from ..engines.symbolic.solving.induction import Induction
 from ..engines.symbolic.solving.instances import SmallInstance, instances
+from ..semantics import State
 from .candidates import Candidates
 from .samples import enlarged
 from .slicing import relaxed

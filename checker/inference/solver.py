@@ -9,7 +9,6 @@ from typing import Any
 
 import z3
 
-from ...models.semantics import State, System
 from .. import ir
 from ..engines.symbolic import networks
 from ..engines.symbolic.code.properties import Footprint, encode_property
@@ -26,6 +25,7 @@ from ..engines.symbolic.system.decoding import decode_state, evaluator
 from ..engines.symbolic.system.symbolic_state import Fields, SymbolicState
 from ..engines.symbolic.system.transitions import Transition
 from ..engines.symbolic.system.unrolling import merge_states
+from ..semantics import State, System
 from .unbounded import UnboundedSolver
 
 CONFLICTS = 1_000

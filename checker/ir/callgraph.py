@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ...models.semantics.traversal import BreadthFirst
+from ..semantics.traversal import BreadthFirst
 from .expressions import Call, Expr, Heard, HeardWhere, ReadField, Sent, UnderWay
 from .fits import parts
 from .frozen import Node

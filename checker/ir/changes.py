@@ -7,7 +7,7 @@ from types import FunctionType
 from ...models.language import Protocol
 from ...models.language.hints import own_attributes
 from ...models.language.protocol import cluster_classes, source_class, substituted_processes
-from ...models.semantics.lineage import baselines, is_bundled_class, patched_methods
+from ..semantics.lineage import baselines, is_bundled_class, patched_methods
 from .callgraph import reachable_functions
 from .program import Function, Program
 

@@ -18,7 +18,7 @@ from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass, field, replace
 from enum import Enum, auto
 
-from ...models.semantics.draws import Draws, Each, PathStep, Source
+from ..semantics.draws import Draws, Each, PathStep, Source
 from . import expressions as e
 from . import statements as s
 from . import types as t

@@ -12,7 +12,7 @@ from enum import Enum, auto
 from ...models.language.arithmetic import names_in
 from ...models.language.memo import once_per_check
 from ...models.language.parameters import dependent_parameters
-from ...models.semantics.timers.timing import START, is_generated_file
+from ..semantics.timers.timing import START, is_generated_file
 from .expressions import Arithmetic, ArithmeticOp, Call, Equal, Expr, Literal, Order, Parameter, ReadField
 from .frozen import Node
 from .program import Program

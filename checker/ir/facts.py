@@ -6,7 +6,7 @@ import re
 
 from ...models.language.faults import forging_faults
 from ...models.language.forwarding import FORWARDED
-from ...models.semantics.facts import ModelFacts
+from ..semantics.facts import ModelFacts
 from .draws import find_draws
 from .expressions import Sent
 from .features import heard_classes, syncing_functions

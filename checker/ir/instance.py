@@ -8,8 +8,8 @@ from functools import cached_property
 from typing import Any, cast
 
 from ...models.language import ModelError, Process, Ref, Sent
-from ...models.semantics import domains as d
-from ...models.semantics.resolve import Resolver
+from ..semantics import domains as d
+from ..semantics.resolve import Resolver
 from . import types as t
 from .fits import parts
 from .program import ProcessClass, Program

@@ -17,8 +17,8 @@ from collections import Counter
 from collections.abc import Collection, Iterable, Iterator
 
 from ...models.language.parameters import dependent_parameters, source_parameters
-from ...models.semantics.traversal import BreadthFirst
 from .. import ir
+from ..semantics.traversal import BreadthFirst
 from .callgraph import reachable_functions
 from .parameter_reads import ParameterReads
 from .type_bounds import bounds_of, names_in_bounds, own_nodes, walk_types

@@ -15,8 +15,8 @@ from collections.abc import Callable, Collection, Iterator
 from itertools import combinations
 from typing import NamedTuple
 
-from ...models.semantics.traversal import BreadthFirst
 from .. import ir
+from ..semantics.traversal import BreadthFirst
 from .quorums import processes_in
 from .value_flow import Value, ValueFlow
 

@@ -11,8 +11,8 @@ from ...models.language.faults import Fault
 from ...models.language.fields import StorageClass
 from ...models.language.filling import Filling
 from ...models.language.orders import Reordering
-from ...models.semantics.facts import Limit
-from ...models.semantics.timers.timing import Timing
+from ..semantics.facts import Limit
+from ..semantics.timers.timing import Timing
 from .expressions import Expr
 from .frozen import Node
 from .statements import Stmt

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from ...models.semantics.lineage import before_network_change
+from ..semantics.lineage import before_network_change
 from .program import Program
 
 MAX_PROGRAMS = 64

@@ -12,7 +12,7 @@ from collections.abc import Iterable, Iterator
 
 from ...models.language.arithmetic import names_in
 from ...models.language.memo import once_per_check
-from ...models.semantics.raised_states import StoredBounds
+from ..semantics.raised_states import StoredBounds
 from .callgraph import walk_reachable
 from .expressions import (
     Call,

@@ -16,8 +16,8 @@ from typing import NamedTuple
 from ...models.language import Place
 from ...models.language.arithmetic import names_in
 from ...models.language.parameters import dependent_parameters
-from ...models.semantics.traversal import BreadthFirst
 from .. import ir
+from ..semantics.traversal import BreadthFirst
 from .callgraph import reachable_functions
 from .positions import Positions
 from .quorums import counted_types, processes_in

@@ -7,9 +7,9 @@ from collections.abc import Iterable, Iterator
 from ...models.language import Process
 from ...models.language.decorators import REFINEMENT_PREFIX
 from ...models.language.timers import RunningTimer
-from ...models.semantics.timers.timing import PREFIX
-from ...models.semantics.traversal import BreadthFirst
 from .. import ir
+from ..semantics.timers.timing import PREFIX
+from ..semantics.traversal import BreadthFirst
 from .value_flow import Value, ValueFlow
 
 _MAP_PARTS = (ir.MapUpdate, ir.MakeMap, ir.MapOf, ir.Every, ir.Recast)

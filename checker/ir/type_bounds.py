@@ -6,7 +6,7 @@ from collections.abc import Iterable, Iterator
 
 from ...models.language.arithmetic import names_in
 from ...models.language.domains import Bound
-from ...models.semantics.timers.timing import is_generated_file
+from ..semantics.timers.timing import is_generated_file
 from .expressions import (
     Arithmetic,
     Expr,

@@ -6,8 +6,8 @@ from collections import defaultdict
 from collections.abc import Collection, Iterable, Iterator
 from typing import NamedTuple
 
-from ...models.semantics.traversal import BreadthFirst
 from .. import ir
+from ..semantics.traversal import BreadthFirst
 
 _DEFINING = (ir.Assign, ir.Call, ir.MakeRecord, ir.Replace, ir.Return, ir.Pattern, ir.For, ir.Generator)
 

@@ -9,13 +9,13 @@ from ...models.language.excess import NETWORK, Excess, excess_of, name_excess
 from ...models.language.external import is_external
 from ...models.language.faults import forging_faults
 from ...models.language.protocol import explicit_parameters, with_explicit, with_extension
-from ...models.semantics.domains import RecordDomain
-from ...models.semantics.shape import Shape
 from .. import ir
 from ..frontend import compile_model
 from ..ir.features import heard_classes
 from ..ir.parameter_reads import ParameterReads
 from ..ir.type_bounds import state_types, walk_types
+from ..semantics.domains import RecordDomain
+from ..semantics.shape import Shape
 
 ROOMS = (1, 4, 16, 64, 256)
 """The excesses that are tried in turn, until one suffices for each single step."""

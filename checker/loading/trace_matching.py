@@ -8,8 +8,8 @@ from contextlib import suppress
 
 from ...models.language import ModelError, Protocol
 from ...models.language.proofs import with_proofs_defining
-from ...models.semantics.retransmissions import declared_retransmissions, retransmitting
 from ...traces import Header, Recording
+from ..semantics.retransmissions import declared_retransmissions, retransmitting
 from .excess import with_named_excess
 from .importing import can_import
 from .model import WITH, LoadedModel, is_bundled, load

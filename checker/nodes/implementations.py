@@ -13,7 +13,7 @@ from typing import Any, ClassVar, cast
 from ...models.language import ModelError, Protocol
 from ...models.language.external import Connection, Implementation, NodeOverride, NodePanicked, is_external
 from ...models.language.protocol import with_extension
-from ...models.semantics.node_protocol import describe_request
+from ..semantics.node_protocol import describe_request
 from .lifetime import check_time
 from .program import ProgramConnection, with_log
 

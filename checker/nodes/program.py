@@ -20,8 +20,8 @@ from typing import IO
 
 from ...models.language import ModelError
 from ...models.language.external import Connection, NodePanicked
-from ...models.semantics.node_protocol import ONE_REPLY, describe_request, excerpt
 from ..runtime.supervisor import SpawnedWorker, describe_exit
+from ..semantics.node_protocol import ONE_REPLY, describe_request, excerpt
 from .early_isolation import isolate_early
 from .lifetime import check_time, register
 

@@ -24,7 +24,6 @@ from ...models.language.arithmetic import names_in
 from ...models.language.diagnostics import Code, Diagnostic
 from ...models.language.excess import NETWORK, excess_of, name_excess
 from ...models.language.external import is_external
-from ...models.semantics.shape import Shape
 from ...traces import Trace
 from ..core import INTERRUPTED, Doubt, ModelFailed, SearchResult, StopReason, Violation
 from ..core.results.excess import describe_excess, warn_beyond, warn_of_overrun
@@ -36,6 +35,7 @@ from ..ir.parameter_kinds import ParameterKind, ParameterKinds, find_parameter_k
 from ..ir.parameter_uses import ParameterUses
 from ..ir.type_bounds import names_in_bounds
 from ..loading.excess import ROOMS, with_excess
+from ..semantics.shape import Shape
 from ..strategies.bounds.missing_keys import list_missing_keys
 from ..strategies.bounds.overruns import excuse_overrun, rests_on_enforced
 from ..strategies.bounds.within_types import within_types

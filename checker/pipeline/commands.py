@@ -10,9 +10,9 @@ from typing import NamedTuple
 from ...models.language import Bag, Fifo
 from ...models.language.never import NEVER_PREFIX
 from ...models.language.parameters import format_parameter_value, without_derived
-from ...models.semantics.retransmissions import declared_retransmissions
 from ..core import ANY, SearchResult
 from ..loading.parameters import defaults
+from ..semantics.retransmissions import declared_retransmissions
 from ..strategies.bounds.retransmission_bound import can_flood
 from .options import Memory
 from .plan import Plan, message_parameters, names_message_bounds

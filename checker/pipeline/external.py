@@ -6,8 +6,8 @@ from dataclasses import replace
 
 from ...models.language import ModelError
 from ...models.language.external import node_arguments
-from ...models.semantics import System
 from ..core import Options, SearchResult
+from ..semantics import System
 from ..strategies.external.check import ExternalQuery, check_nodes
 from ..strategies.external.jobs import Selection
 from ..strategies.problem import disable_steps, validate_names

@@ -9,7 +9,6 @@ from functools import cache, cached_property, partial
 
 from ...models.language import Protocol
 from ...models.language.recovery import RecoveryGoal, recovery_goals
-from ...models.semantics.recovery import RecoveryScope
 from ..core import Ceiling, Options, Progress, SearchResult, Statistics, Stop, StopReason, TracePrefix
 from ..core.counterexamples.keeping import keep
 from ..core.results.coverage import Coverage
@@ -18,6 +17,7 @@ from ..core.stages import EXPLAINING, SHRINKING, stage
 from ..frontend import compile_model
 from ..runtime.deadline import NEVER, Deadline
 from ..runtime.resources import memory_used
+from ..semantics.recovery import RecoveryScope
 from ..strategies.bounds.facts import Bounds
 from ..strategies.problem import CompiledProblem, build_problem
 from ..strategies.query import SearchQuery

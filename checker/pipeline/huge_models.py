@@ -15,7 +15,8 @@ from ...models.language import ModelError, Process, Protocol, Ref
 from ...models.language.external import is_external
 from ...models.language.hints import is_admitted
 from ...models.language.protocol import cluster_classes
-from ...models.semantics.domains import (
+from ...traces.display.model_values import format_bounds
+from ..semantics.domains import (
     DictDomain,
     Domain,
     MapDomain,
@@ -24,10 +25,9 @@ from ...models.semantics.domains import (
     TupleDomain,
     UnionDomain,
 )
-from ...models.semantics.facts import facts_of
-from ...models.semantics.resolve import Resolver
-from ...models.semantics.shape import action_names, fields_of, parameters_of
-from ...traces.display.model_values import format_bounds
+from ..semantics.facts import facts_of
+from ..semantics.resolve import Resolver
+from ..semantics.shape import action_names, fields_of, parameters_of
 
 MANY_VALUES = 50_000
 MANY_STEPS = 100_000

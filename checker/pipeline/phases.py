@@ -16,11 +16,11 @@ from typing import NamedTuple
 from ...models.language import ModelError, Protocol
 from ...models.language.diagnostics import Code, Diagnostic
 from ...models.language.recovery import RecoveryGoal
-from ...models.semantics.facts import facts_of
-from ...models.semantics.timers.timing import EXACT
 from ..core import SearchResult, Verdict
 from ..frontend import compile_model
 from ..ir import Program
+from ..semantics.facts import facts_of
+from ..semantics.timers.timing import EXACT
 from ..strategies.problem import CompiledProblem
 from .budget import RECOVERY_SHARE, REVIEW_SHARE, TEMPORAL_SHARE, without_temporal_share
 from .commands import NO_COMMANDS, Commands

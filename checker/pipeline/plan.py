@@ -16,8 +16,6 @@ from ...models.language import ModelError, Place, Protocol
 from ...models.language.external import is_external
 from ...models.language.never import NEVER_PREFIX
 from ...models.language.protocol import explicit_parameters
-from ...models.semantics.properties import declares_invariants
-from ...models.semantics.retransmissions import declared_retransmissions, takes_retransmissions, with_retransmissions
 from ...traces import open_recording
 from ..core import Limits, Scale, Violation, assertion_place
 from ..frontend import compile_model
@@ -25,6 +23,8 @@ from ..ir import Assert, walk
 from ..ir.roles import network_bound_names
 from ..loading.trace_matching import takes_a_retransmission
 from ..reduction.network_reads import find_closing_step
+from ..semantics.properties import declares_invariants
+from ..semantics.retransmissions import declared_retransmissions, takes_retransmissions, with_retransmissions
 from ..strategies import scheduler
 from ..strategies.exhaustive import Engine
 from ..strategies.problem import add_never_property, has_safety_properties

@@ -13,8 +13,6 @@ from functools import partial
 from ...models.language import Protocol
 from ...models.language.diagnostics import Code, Diagnostic
 from ...models.language.protocol import as_instance_of, with_extension
-from ...models.semantics import Outcome, State, System
-from ...models.semantics.timers.timing import ExactTime
 from ...traces import Moment, Trace
 from ...traces.replaying.verify import retake
 from ...traces.timing.missing_expiries import add_missing_expiries
@@ -31,6 +29,8 @@ from ..core import (
     verify_and_explain,
 )
 from ..core.results.verdict import restate
+from ..semantics import Outcome, State, System
+from ..semantics.timers.timing import ExactTime
 from ..strategies.exhaustive import aborted_run
 from ..strategies.problem import compile_problem
 from .budget import explicit_seconds

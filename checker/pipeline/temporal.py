@@ -6,13 +6,13 @@ from collections.abc import Sequence
 from dataclasses import replace
 
 from ...models.language import ModelError, Protocol
-from ...models.semantics import System
-from ...models.semantics.temporal import TemporalSpecification, mentions_temporal
 from .. import ir
 from ..core import Limits, Options, Parameters, Progress, SearchResult, TracePrefix
 from ..core.watchdog import enforce_time_limit
 from ..frontend import compile_model
 from ..runtime.deadline import NEVER
+from ..semantics import System
+from ..semantics.temporal import TemporalSpecification, mentions_temporal
 from ..strategies.bounds.facts import Bounds
 from ..strategies.problem import build_problem
 from .budget import temporal_budget

@@ -9,8 +9,8 @@ from typing import Any, NamedTuple
 
 from ...models.language import ModelError
 from ...models.language.errors import suggest_names
-from ...models.semantics.timers.timing import declared_only
 from ...traces.display.encoded_values import format_encoded, format_envelope
+from ..semantics.timers.timing import declared_only
 
 
 class StateField(NamedTuple):

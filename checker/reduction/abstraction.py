@@ -14,15 +14,15 @@ from ...models.language.decorators import MethodRole, methods_with_role
 from ...models.language.domains import Bound
 from ...models.language.faults import byzantine_parameters
 from ...models.language.protocol import as_instance_of, try_parameters
-from ...models.semantics import Envelope, Kind, Outcome, State, Step, StepFailed, System
-from ...models.semantics.network import NetworkSemantics, StandIn, build_network_semantics
-from ...models.semantics.retransmissions import takes_retransmissions, with_retransmissions
 from ...traces import Moment, Trace
 from ...traces.replaying.network_usage import needed_capacity
 from ...traces.replaying.partial_replay import PartialReplayer
 from ...traces.replaying.verify import retake
 from ..core import SelfCheckFailed, verify_and_explain
 from ..core.reduction.send_only import ends_in_violation
+from ..semantics import Envelope, Kind, Outcome, State, Step, StepFailed, System
+from ..semantics.network import NetworkSemantics, StandIn, build_network_semantics
+from ..semantics.retransmissions import takes_retransmissions, with_retransmissions
 from .queues import follow_on_queues
 from .resends import REPLAYABLE_KINDS, insert_resends
 

@@ -6,8 +6,6 @@ from collections.abc import Callable
 from contextlib import suppress
 
 from ...models.language import MessageSet
-from ...models.semantics import PropertyEvaluator, System
-from ...models.semantics.network import StandIn
 from .. import ir
 from ..core import NotReducible, Reduction, symmetry_of
 from ..core.reduction.dead_messages import LocalAnalysis, LocalStateLimit
@@ -15,6 +13,8 @@ from ..core.reduction.local_moves import fullest_inboxes
 from ..ir.features import heard_classes
 from ..ir.instance import Instance
 from ..ir.routes import find_routes
+from ..semantics import PropertyEvaluator, System
+from ..semantics.network import StandIn
 from .local_state_limit import explain_limit
 from .local_states import LocalReachability
 from .network_reads import find_network_reads

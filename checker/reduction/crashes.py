@@ -7,10 +7,10 @@ from collections.abc import Iterable
 from ...models.language import Bag, Crash, Protocol, RestoredDisk
 from ...models.language.memo import once_per_check
 from ...models.language.protocol import try_parameters
-from ...models.semantics import Kind, Step, System
 from ...traces import Trace
 from .. import ir
 from ..ir.roles import constrained_parameters, message_only_bounds, network_bound_names
+from ..semantics import Kind, Step, System
 
 _MANY = 10**6
 

@@ -5,12 +5,12 @@ from __future__ import annotations
 from ...models.language.diagnostics import Code, Diagnostic
 from ...models.language.errors import Place, place_of
 from ...models.language.records import MESSAGES
-from ...models.semantics import System
-from ...models.semantics.domains import Domain, IdentityDomain, MapDomain, RecordDomain
 from .. import ir
 from ..core import NotReducible
 from ..core.reduction.dead_messages import LocalStateLimit
 from ..ir.instance import Instance
+from ..semantics import System
+from ..semantics.domains import Domain, IdentityDomain, MapDomain, RecordDomain
 
 BEST_REPLY = "docs/databases.md#take-the-best-reply-of-a-quorum"
 

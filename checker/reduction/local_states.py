@@ -18,14 +18,14 @@ from itertools import pairwise
 from typing import Any
 
 from ...models.language import Ref
-from ...models.semantics import Envelope, Step, System
-from ...models.semantics.local_transitions import Done, Effect
-from ...models.semantics.state import Locals
 from ..core import Symmetry
 from ..core.reduction.dead_messages import MAX_SILENT_DELIVERIES, LocalStateLimit
 from ..core.reduction.local_moves import Everyone, IsolatedProcess, forgeable_messages, fullest_inboxes, possible_liars
 from ..core.symmetry.permutations import StatePermutation
 from ..runtime.meter import LOCAL_STEP_SECONDS, charge
+from ..semantics import Envelope, Step, System
+from ..semantics.local_transitions import Done, Effect
+from ..semantics.state import Locals
 
 
 @dataclass

@@ -15,12 +15,12 @@ from dataclasses import replace
 from itertools import count, pairwise, product
 from typing import NamedTuple
 
-from ...models.semantics import Envelope, Kind, Outcome, PropertyFailed, State, Step, StepFailed, System
-from ...models.semantics.local_transitions import Effect
 from ...traces import Moment, Trace
 from ...traces.replaying.violations import ExpectedViolation
 from ..core import is_send_only
 from ..runtime.meter import STEP_SECONDS, charge
+from ..semantics import Envelope, Kind, Outcome, PropertyFailed, State, Step, StepFailed, System
+from ..semantics.local_transitions import Effect
 
 MAX_STEPS = 3_000
 """The steps that are tried for one trace, besides `STEPS_PER_MOMENT` for each of its own."""

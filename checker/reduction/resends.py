@@ -10,12 +10,12 @@ from collections.abc import Callable, Collection, Iterator
 from contextlib import suppress
 from dataclasses import replace
 
-from ...models.semantics import Envelope, Kind, Outcome, PropertyFailed, State, StepFailed
-from ...models.semantics.traversal import BreadthFirst
-from ...models.semantics.walks import candidate_steps
 from ...traces import Moment, Trace
 from ...traces.replaying.partial_replay import PartialReplayer
 from ..runtime.meter import STEP_SECONDS, charge
+from ..semantics import Envelope, Kind, Outcome, PropertyFailed, State, StepFailed
+from ..semantics.traversal import BreadthFirst
+from ..semantics.walks import candidate_steps
 
 REPLAYABLE_KINDS = "invariant", "step invariant", "assertion"
 """The kinds of trace whose violation can be looked for after other steps."""

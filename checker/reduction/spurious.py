@@ -9,10 +9,10 @@ from ...models.language import Bag, Fifo, MessageSet, Place, Protocol
 from ...models.language.diagnostics import Code, Diagnostic
 from ...models.language.errors import place_of
 from ...models.language.faults import forging_faults
-from ...models.semantics import Envelope, System
 from ...traces import Trace
 from ...traces.replaying.network_usage import find_repeats
 from ..core.reduction.consumption import Consumption
+from ..semantics import Envelope, System
 from .network_reads import NetworkReads
 
 _EVIDENCE = "as a counterexample on the unbounded network shows"

@@ -8,12 +8,12 @@ from functools import cached_property
 
 from ...models.language import Protocol
 from ...models.language.protocol import cluster_classes
-from ...models.semantics import Outcome, State, System
 from ...traces.explanation.branches import Arm, BranchCoverage
 from .. import ir
 from ..core.focus import Focus
 from ..ir.callgraph import fields_read, fields_written, reachable_functions, walk_reachable
 from ..ir.changes import changed_functions, unchanged_protocols
+from ..semantics import Outcome, State, System
 
 
 @dataclass(frozen=True)

@@ -9,7 +9,6 @@ from typing import Literal
 
 from ...models.language import ModelError
 from ...models.language.diagnostics import Code, Diagnostic
-from ...models.semantics import PropertyEvaluator
 from ..codegen.dialect.errors import is_out_of_memory
 from ..core import (
     INTERRUPTED,
@@ -33,6 +32,7 @@ from ..engines.native.walks.linking import WALK_KERNELS
 from ..engines.reference import ReferenceExplorer, SubsumptionExplorer
 from ..ir import Program
 from ..runtime.supervisor import WorkerLost
+from ..semantics import PropertyEvaluator
 from .bounds.retransmission_bound import can_flood, explore_with_limit
 from .changes import taken_branches
 from .problem import CompiledProblem

@@ -13,12 +13,12 @@ from ...models.language.never import NeverInvariant
 from ...models.language.protocol import as_instance_of, reject_assignments, with_never
 from ...models.language.recovery import recovery_goals
 from ...models.language.temporal import temporal_declarations
-from ...models.semantics import PropertyEvaluator, System
-from ...models.semantics.properties import properties
 from ..core import Problem, Symmetry, TracePrefix, symmetry_of
 from ..frontend import compile_model
 from ..frontend.checks.caveats import model_caveats
 from ..ir import Assert, Program, walk
+from ..semantics import PropertyEvaluator, System
+from ..semantics.properties import properties
 
 
 class CompiledProblem(NamedTuple):

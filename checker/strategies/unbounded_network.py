@@ -10,7 +10,6 @@ from typing import Any
 from ...models.language import Bag, Fifo, ModelError, Protocol
 from ...models.language.domains import Bound
 from ...models.language.memo import once_per_check
-from ...models.semantics import PropertyEvaluator, System
 from ...traces import Trace
 from ..codegen.interfaces.packed_steps import FallbackRequired
 from ..core import (
@@ -46,6 +45,7 @@ from ..reduction.crashes import uncounted_faults, with_crashes_of
 from ..reduction.local_state_limit import explain_limit
 from ..reduction.network_reads import find_closing_step, find_network_reads
 from ..reduction.spurious import explain_spurious, propose_consumption
+from ..semantics import PropertyEvaluator, System
 from .exhaustive import aborted_run
 from .problem import CompiledProblem, has_safety_properties
 from .vacuity.confirmation import confirm_witnesses

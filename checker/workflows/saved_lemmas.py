@@ -18,13 +18,13 @@ from ...models import language
 from ...models.language import ModelError, Protocol, proof_of
 from ...models.language.proofs import SAVED, has_property, is_proof_class, lemmas_of, proved_by
 from ...models.language.protocol import source_class, substituted_processes
-from ...models.semantics.lineage import is_bundled_class
 from ..core.results.proof import DOES_NOT_COMPILE, IS_FALSE, Proof, ProofOutcome
 from ..inference.terms import Namespace
 from ..loading.importing import import_file
 from ..pipeline.proving.goal import ProofModel, add_proof_classes
 from ..reporting.output import require_folder, write
 from ..runtime.pool import run_forked
+from ..semantics.lineage import is_bundled_class
 from .source_lines import SourceLines
 
 _GHOST = re.compile(r"^(\w+): (frozenset\[.*\]) = ", re.MULTILINE)

@@ -11,13 +11,13 @@ from typing import NamedTuple
 
 from ...models.language import ModelError, Protocol
 from ...models.language.external import Implementation, is_external
-from ...models.semantics import System
 from ...traces import Recording, Replayed, open_recording, recorded_parameters
 from ..frontend import compile_model
 from ..loading.excess import with_named_excess
 from ..loading.model import LoadedModel, load, load_recorded, options_for
 from ..loading.parameters import defaults, parse_parameter_values
 from ..loading.trace_matching import trace_matches_model, with_recorded_proofs
+from ..semantics import System
 from ..strategies.traces.replay import replay
 
 

@@ -27,7 +27,7 @@ class Origin(Flag):
     """The shared properties, and the base classes that record a history for them."""
 
     MODELS = LANGUAGE | PROTOCOL | MUTANT
-    """The package `quorate.models`."""
+    """The package `quorate.models`, and the semantics that run it."""
     BUNDLED = MODELS | INVARIANT
     """All of quorate that a model can inherit or call."""
     MODEL_CODE = USER | PROTOCOL | MUTANT | INVARIANT
@@ -40,7 +40,7 @@ _STANDARD_LIBRARY = Path(os.__file__).parent
 
 _FOLDERS = {
     ("models", "language"): Origin.LANGUAGE,
-    ("models", "semantics"): Origin.LANGUAGE,
+    ("checker", "semantics"): Origin.LANGUAGE,
     ("models", "mutants"): Origin.MUTANT,
     ("models",): Origin.PROTOCOL,
     ("invariants",): Origin.INVARIANT,

@@ -5,7 +5,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from quorate.asyncio_node import disturbances
-from quorate.models.semantics import node_faults
+from quorate.checker.semantics import node_faults
 
 from ..examples import examples
 from ..tiers import thin

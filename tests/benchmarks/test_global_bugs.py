@@ -8,7 +8,7 @@ import pytest
 
 from quorate.checker import check
 from quorate.checker.frontend import compile_model
-from quorate.models.semantics import Outcome, PropertyEvaluator, System
+from quorate.checker.semantics import Outcome, PropertyEvaluator, System
 
 from ..models.counterexamples import label_successors
 from ..models.guarantees import benchmark as bounds

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import pytest
 
-from quorate.models.semantics import System
-from quorate.models.semantics.properties import properties
+from quorate.checker.semantics import System
+from quorate.checker.semantics.properties import properties
 
 from ..models.counterexamples import replay
 from ..models.guarantees import benchmark, read

@@ -15,8 +15,8 @@ from quorate.checker.loading.model import load
 from quorate.checker.pipeline.proving import explanation
 from quorate.checker.reporting.proof_brief import WIDTH, brief_report
 from quorate.checker.reporting.proof_text import ProofReport
-from quorate.models.semantics import System
-from quorate.models.semantics.timers.timing import TAG
+from quorate.checker.semantics import System
+from quorate.checker.semantics.timers.timing import TAG
 
 from ..compare.pairs import edited
 from . import gap_models as models

@@ -8,7 +8,7 @@ import pytest
 from quorate.checker.cli import progress
 from quorate.checker.engines.symbolic.deadline import Work
 from quorate.checker.pipeline.proving import repairs, status
-from quorate.models.semantics.client_history import RECORDER_LEMMA
+from quorate.checker.semantics.client_history import RECORDER_LEMMA
 
 from ..budgets import wait_until
 from ..compare.pairs import edited

@@ -19,9 +19,9 @@ from quorate.checker.cli.prove import make_proof_progress
 from quorate.checker.core import Statistics
 from quorate.checker.core.results.proof import Answer, Obligation, ObligationResult, Proof
 from quorate.checker.loading.model import ModelSpec
+from quorate.checker.semantics import Outcome as Taken
+from quorate.checker.semantics import System
 from quorate.models.language import Protocol
-from quorate.models.semantics import Outcome as Taken
-from quorate.models.semantics import System
 from quorate.traces import ASSUMED, Moment, Trace, explained
 
 from ..support.command_line import Quorate, mentions

@@ -21,7 +21,7 @@ ENGINES = (
     "quorate.checker.engines.reference",
     "quorate.checker.engines.symbolic",
 )
-OTHERS = ("quorate.models.mutants", "quorate.models.semantics", "quorate.traces")
+OTHERS = ("quorate.models.mutants", "quorate.checker.semantics", "quorate.traces")
 
 FORBIDDEN = {
     "--help": (*THIRD_PARTY, *ENGINES, *OTHERS, "quorate.models"),

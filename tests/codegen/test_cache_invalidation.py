@@ -12,7 +12,7 @@ from quorate.checker.codegen.dialect.cache import Cache
 from quorate.checker.core import Options, Problem, symmetry_of
 from quorate.checker.engines.native.running import compile_native
 from quorate.checker.frontend import compile_model
-from quorate.models.semantics import PropertyEvaluator, System
+from quorate.checker.semantics import PropertyEvaluator, System
 
 from .lower import harness
 from .lower.harness import HEAD, load

@@ -1,10 +1,10 @@
 """Comparison of versions with faulty processes and sync points."""
 
 from quorate.checker.core import Limits
+from quorate.checker.semantics import System
 from quorate.checker.workflows.compare.difference import differences
 from quorate.checker.workflows.compare.lockstep import Lockstep
 from quorate.models.language import Crash, Partition
-from quorate.models.semantics import System
 
 from ..traces.faulty_toys import AtomicVoter, CarefulVoter, Echoes, Votes
 

@@ -5,9 +5,9 @@ from __future__ import annotations
 import pytest
 
 from quorate.checker.core import Limits, Statistics
+from quorate.checker.semantics import System
 from quorate.checker.workflows.compare.lockstep import Lockstep
 from quorate.models.mutants import MUTANTS
-from quorate.models.semantics import System
 
 
 def divergences(mutant: str, *asymmetric: str) -> tuple[dict[str, int], Lockstep]:

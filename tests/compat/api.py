@@ -9,9 +9,9 @@ import click
 
 from quorate.checker.cli import main
 from quorate.checker.loading.bundled import everything, mutants
+from quorate.checker.semantics import System
+from quorate.checker.semantics.properties import properties
 from quorate.models.language import Process, Protocol
-from quorate.models.semantics import System
-from quorate.models.semantics.properties import properties
 
 from .taught import read_manual, taught_objects
 

@@ -7,8 +7,8 @@ import pytest
 from quorate import invariants
 from quorate.checker import check
 from quorate.checker.frontend import compile_model
+from quorate.checker.semantics import System
 from quorate.models import language
-from quorate.models.semantics import System
 
 from ..codegen.lower.harness import load
 

@@ -8,8 +8,8 @@ import tomllib
 import pytest
 from packaging.version import Version
 
+from quorate.checker.semantics import System
 from quorate.models.mutants import MUTANTS
-from quorate.models.semantics import System
 from quorate.traces import read, verify
 
 from ..tiers import thin

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from typing import Any
 
+from quorate.checker.semantics import Envelope, Kind, Outcome, State, System
 from quorate.checker.workflows.cost.analysis import Delay
 from quorate.checker.workflows.cost.roles import RequestRoles
 from quorate.models.language.decorators import CostRole
-from quorate.models.semantics import Envelope, Kind, Outcome, State, System
 
 Clocks = tuple[tuple[Any, int], ...]
 """Length of the causal message chain behind each process and each message in flight."""

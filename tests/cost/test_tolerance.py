@@ -9,6 +9,7 @@ from typing import Any
 import networkx
 import pytest
 
+from quorate.checker.semantics import Kind, Outcome, State, System
 from quorate.checker.workflows.cost import lower_bound, recovery
 from quorate.checker.workflows.cost.analysis import measure_cost
 from quorate.checker.workflows.cost.roles import RequestRoles
@@ -18,7 +19,6 @@ from quorate.models.language.decorators import CostRole
 from quorate.models.paxos.multi_paxos import MultiPaxos
 from quorate.models.raft import Raft
 from quorate.models.raft.raft import Server
-from quorate.models.semantics import Kind, Outcome, State, System
 from quorate.models.two_phase_commit import Local
 from quorate.models.two_phase_sites import Decided, Site, TwoPhaseSites
 

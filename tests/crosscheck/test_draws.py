@@ -4,8 +4,8 @@ import pytest
 
 from quorate.checker import Scale, SelfCheckFailed, Verdict, check, simulate
 from quorate.checker.ir import facts
-from quorate.models.semantics import System
-from quorate.models.semantics.draws import Source
+from quorate.checker.semantics import System
+from quorate.checker.semantics.draws import Source
 
 from ..codegen.lower.harness import load
 

@@ -2,7 +2,7 @@
 
 from itertools import islice, product
 
-from quorate.models.semantics import Outcome, PropertyFailed, StepFailed, System
+from quorate.checker.semantics import Outcome, PropertyFailed, StepFailed, System
 from quorate.traces.stored.states import decode_state, encode_state
 from quorate.traces.stored.steps import encode_step
 

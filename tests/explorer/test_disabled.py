@@ -6,11 +6,11 @@ from typing import Any
 
 import pytest
 
+from quorate.checker.semantics import System
 from quorate.checker.workflows.explorer import walks as listing
 from quorate.checker.workflows.explorer.disabled import list_disabled_steps
 from quorate.checker.workflows.explorer.walks import StepIndices, WalkNavigator
 from quorate.models.raft import Raft
-from quorate.models.semantics import System
 
 from .toys import TWICE, Game, Nap, build_walk
 

@@ -6,13 +6,13 @@ import random
 
 import pytest
 
+from quorate.checker.semantics import Outcome, PropertyEvaluator, State, System
 from quorate.checker.workflows.explorer import ExplorerService
 from quorate.checker.workflows.explorer.service import list_enabled_steps
 from quorate.checker.workflows.explorer.verdicts import PropertyStatus, WalkEvaluator
 from quorate.checker.workflows.explorer.walks import MAX_LISTED_STEPS, WalkNavigator, parse_walk
 from quorate.models.language import ModelError
 from quorate.models.raft import Raft
-from quorate.models.semantics import Outcome, PropertyEvaluator, State, System
 
 from ..cli.models.starts import Starts
 from .toys import TWICE, Game, build_walk

@@ -8,6 +8,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from quorate.checker import Verdict, check, check_for, with_node
+from quorate.checker.semantics import Kind, PropertyEvaluator, Step, System
 from quorate.invariants import ClientHistory, RecordedClient, linearizable
 from quorate.models.black_box.election import Election
 from quorate.models.black_box.register import Read, Register, Write
@@ -22,7 +23,6 @@ from quorate.models.language import (
     durable,
     require,
 )
-from quorate.models.semantics import Kind, PropertyEvaluator, Step, System
 
 from ..examples import examples
 from ..tiers import thin

@@ -7,8 +7,8 @@ from hypothesis import strategies as st
 
 from quorate.checker import Verdict, check
 from quorate.checker.core import check_transition, failed_step
+from quorate.checker.semantics import Outcome, PropertyEvaluator, StepFailed, System
 from quorate.models.language import MessageSet, ModelError
-from quorate.models.semantics import Outcome, PropertyEvaluator, StepFailed, System
 
 from ..examples import examples
 from ..fuzz.verdicts.models.generator import generate

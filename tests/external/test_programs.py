@@ -13,9 +13,9 @@ from jsonschema import Draft202012Validator
 
 from quorate.checker import Executable, Limits, StopReason, Verdict, check, check_for, with_node
 from quorate.checker.nodes import program
+from quorate.checker.semantics.node_protocol import BadReply, parse_offer, parse_reply
 from quorate.models.language import ModelError
 from quorate.models.raft.external import ExternalRaft
-from quorate.models.semantics.node_protocol import BadReply, parse_offer, parse_reply
 
 from ..support.external_nodes import is_running
 from ..tiers import thin

@@ -14,6 +14,7 @@ from quorate.checker.engines.external.activity import Activity
 from quorate.checker.engines.external.exhaustive import explore
 from quorate.checker.engines.external.rounds import Rounds
 from quorate.checker.engines.external.walker import Walker
+from quorate.checker.semantics import Outcome
 from quorate.checker.strategies.external.jobs import Selection
 from quorate.models.language import (
     Bag,
@@ -36,7 +37,6 @@ from quorate.models.language import (
     require,
     step_invariant,
 )
-from quorate.models.semantics import Outcome
 from quorate.traces.stored.states import decode_state, encode_state
 
 from ..examples import examples

@@ -13,6 +13,7 @@ from quorate.checker.core import Statistics, check_transition
 from quorate.checker.engines.external import straight
 from quorate.checker.engines.external.activity import Activity
 from quorate.checker.engines.external.paths import list_events
+from quorate.checker.semantics import Outcome, System
 from quorate.checker.strategies.external import check as amounts
 from quorate.checker.strategies.external.jobs import Selection
 from quorate.models.language import (
@@ -32,7 +33,6 @@ from quorate.models.language import (
 )
 from quorate.models.raft.external import ExternalRaft
 from quorate.models.raft.external_fifo import ExternalFifoRaft
-from quorate.models.semantics import Outcome, System
 from quorate.traces import Replay, read, write
 from quorate.traces.export.graph import build_causality_graph
 

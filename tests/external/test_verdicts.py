@@ -9,6 +9,7 @@ import pytest
 from quorate.checker import Function, Limits, ModelFailed, StopReason, Verdict, check, check_for, simulate, with_node
 from quorate.checker.engines.external.activity import Activity
 from quorate.checker.engines.external.node_table import NodeTable
+from quorate.checker.semantics import System
 from quorate.checker.strategies.external import check as amounts
 from quorate.models.language import (
     Bag,
@@ -29,7 +30,6 @@ from quorate.models.language.external import Packet
 from quorate.models.raft import Raft
 from quorate.models.raft.external import ExternalRaft
 from quorate.models.raft.external_fifo import ExternalFifoRaft
-from quorate.models.semantics import System
 
 from ..support.external_nodes import BOOTSTRAPS
 from ..tiers import thin

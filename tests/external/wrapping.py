@@ -6,15 +6,15 @@ import types
 from enum import Enum
 
 from quorate.checker import with_node
+from quorate.checker.semantics import Kind, Step, StepFailed
+from quorate.checker.semantics import domains as d
+from quorate.checker.semantics.faults import FaultEffect
+from quorate.checker.semantics.local_transitions import Effect
+from quorate.checker.semantics.node_protocol import from_json
 from quorate.models.language import Crash, Ref, Symbol, action, durable
 from quorate.models.language.decorators import MethodRole, methods_with_role
 from quorate.models.language.protocol import cluster_classes
 from quorate.models.language.recovery import recovery_goals
-from quorate.models.semantics import Kind, Step, StepFailed
-from quorate.models.semantics import domains as d
-from quorate.models.semantics.faults import FaultEffect
-from quorate.models.semantics.local_transitions import Effect
-from quorate.models.semantics.node_protocol import from_json
 from quorate.traces.stored.states import decode_envelope, encode_envelope
 
 NEVER_BLOCKED = """

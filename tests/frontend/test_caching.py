@@ -17,9 +17,9 @@ from quorate.checker.frontend.caching.fingerprint import fingerprint_of
 from quorate.checker.ir.printer import show
 from quorate.checker.ir.provenance import model_key
 from quorate.checker.loading.model import load
+from quorate.checker.semantics import facts
 from quorate.models.language import Map, MessageSet, ModelError, Process
 from quorate.models.raft import Raft, Server, raft
-from quorate.models.semantics import facts
 
 from ..tiers import thin
 

@@ -8,8 +8,8 @@ import pytest
 from quorate.checker import check
 from quorate.checker.core import ModelFailed
 from quorate.checker.frontend import ModelErrors, compile_model
-from quorate.models.semantics import Outcome, StepFailed, System
-from quorate.models.semantics.domains import OutOfDomainError
+from quorate.checker.semantics import Outcome, StepFailed, System
+from quorate.checker.semantics.domains import OutOfDomainError
 
 from ..codegen.lower.harness import load
 from ..fuzz.differential import compare

@@ -9,6 +9,7 @@ from quorate.checker.ir.digest import semantic_digest
 from quorate.checker.ir.instance import Instance
 from quorate.checker.ir.roles import ParameterRole, classify_parameters
 from quorate.checker.ir.routes import find_routes
+from quorate.checker.semantics import System
 from quorate.models.language import (
     AtMost,
     Byzantine,
@@ -35,7 +36,6 @@ from quorate.models.language import (
     require,
     retransmission,
 )
-from quorate.models.semantics import System
 
 from ..codegen.lower.harness import load
 from ..programs import compile_once

@@ -9,9 +9,9 @@ import pytest
 from quorate.checker import check
 from quorate.checker.cli.failures import report_failure
 from quorate.checker.frontend import ModelErrors, compile_model
+from quorate.checker.semantics import StepFailed, System
 from quorate.models.language import ModelError
 from quorate.models.raft import Raft
-from quorate.models.semantics import StepFailed, System
 from quorate.traces.stored.values import decode, encode
 
 from ..codegen.lower.harness import load

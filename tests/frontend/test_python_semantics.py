@@ -3,8 +3,8 @@
 import pytest
 
 from quorate.checker.frontend import compile_model
+from quorate.checker.semantics import Outcome, StepFailed
 from quorate.models.language import ModelError
-from quorate.models.semantics import Outcome, StepFailed
 
 from ..codegen.lower.harness import load
 from ..support.evaluation import DifferentialHarness

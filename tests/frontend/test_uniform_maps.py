@@ -3,8 +3,8 @@
 import pytest
 
 from quorate.checker import check, prove
+from quorate.checker.semantics import System
 from quorate.models.language import ModelError
-from quorate.models.semantics import System
 
 from ..codegen.lower.harness import load
 

@@ -21,10 +21,10 @@ from quorate.checker.engines.symbolic.system.decoding import decode_state
 from quorate.checker.engines.symbolic.system.encoding import encode_state
 from quorate.checker.engines.symbolic.system.moves import TransitionRelation
 from quorate.checker.engines.symbolic.system.unrolling import merge_states
+from quorate.checker.semantics import Cut, Outcome, PropertyEvaluator, StepFailed, System
+from quorate.checker.semantics.properties import PropertyFailed
+from quorate.checker.semantics.steps import INTERRUPTED
 from quorate.models.language import ModelError
-from quorate.models.semantics import Cut, Outcome, PropertyEvaluator, StepFailed, System
-from quorate.models.semantics.properties import PropertyFailed
-from quorate.models.semantics.steps import INTERRUPTED
 
 from ..codegen.lower.harness import LoweringHarness, RoomyHarness, load, random_domain_value
 from ..programs import compile_once

@@ -12,8 +12,8 @@ from pathlib import Path
 from random import Random
 from unittest.mock import patch
 
+from quorate.checker.semantics import Outcome, StepFailed, System, shape
 from quorate.models.language import ModelError
-from quorate.models.semantics import Outcome, StepFailed, System, shape
 
 from ..codegen.lower.harness import RoomyHarness, load
 from ..programs import compile_once

@@ -15,9 +15,9 @@ from random import Random
 from types import SimpleNamespace
 
 from quorate.checker.frontend import compile_model
+from quorate.checker.semantics import Outcome, StepFailed
 from quorate.models.language import ModelError
 from quorate.models.language.decorators import Disabled
-from quorate.models.semantics import Outcome, StepFailed
 
 from ..codegen.lower.harness import LoweringHarness, load
 from ..symbolic.successors import EnginePair

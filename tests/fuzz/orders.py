@@ -16,11 +16,11 @@ from random import Random
 from textwrap import indent
 
 from quorate.checker.frontend import compile_model
+from quorate.checker.semantics import Outcome, StepFailed
+from quorate.checker.semantics.state import freeze_value
 from quorate.models.language import ModelError
 from quorate.models.language.decorators import Disabled
 from quorate.models.language.memo import unchanging_models
-from quorate.models.semantics import Outcome, StepFailed
-from quorate.models.semantics.state import freeze_value
 
 from ..codegen.lower.harness import LoweringHarness, load
 from ..symbolic.successors import EnginePair

@@ -8,7 +8,7 @@ import pytest
 from quorate.checker import check
 from quorate.checker.core import ModelFailed
 from quorate.checker.frontend import compile_model
-from quorate.models.semantics import Envelope, Kind, Step, StepFailed, System
+from quorate.checker.semantics import Envelope, Kind, Step, StepFailed, System
 
 from ..codegen.lower.harness import load
 

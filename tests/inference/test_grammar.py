@@ -17,8 +17,8 @@ from quorate.checker.inference.templates import Template
 from quorate.checker.inference.terms import SELF, Clause, Namespace, atom
 from quorate.checker.inference.wording import break_lines, describe, lemma_name
 from quorate.checker.ir.timers import declared
+from quorate.checker.semantics.timers.timing import PREFIX
 from quorate.models.language.protocol import model_globals
-from quorate.models.semantics.timers.timing import PREFIX
 
 from ..programs import compile_once
 from ..tiers import thin

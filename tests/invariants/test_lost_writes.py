@@ -8,10 +8,10 @@ import pytest
 
 from quorate.checker import check
 from quorate.checker.loading.bundled import everything
+from quorate.checker.semantics import Kind, Outcome, PropertyEvaluator, System
+from quorate.checker.semantics.properties import properties
 from quorate.models.language import Clocks, Crash, Faults, LostDisk, Process, Ref, RestoredDisk, volatile
 from quorate.models.raft import Raft, Server
-from quorate.models.semantics import Kind, Outcome, PropertyEvaluator, System
-from quorate.models.semantics.properties import properties
 
 from ..tiers import thin
 

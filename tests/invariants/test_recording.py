@@ -9,9 +9,9 @@ import pytest
 
 from quorate.checker import check
 from quorate.checker.frontend import compile_model
+from quorate.checker.semantics import System
 from quorate.invariants import ClientHistory, RecordedClient, linearizable, linearizable_register
 from quorate.models.language import Cluster, ModelError, Protocol, action, cluster
-from quorate.models.semantics import System
 
 from ..support.recorded_clients import Anything, Caller, Key, Value
 from ..tiers import thin

@@ -3,9 +3,9 @@
 import itertools
 from collections import Counter
 
+from quorate.checker.semantics import Interruption, Kind, Outcome
 from quorate.models.language import ModelError
 from quorate.models.language.decorators import Disabled
-from quorate.models.semantics import Interruption, Kind, Outcome
 
 from .evaluator import EvaluatorState, run
 

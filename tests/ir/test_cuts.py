@@ -8,8 +8,8 @@ from quorate.checker import ir
 from quorate.checker.ir.callgraph import walk_reachable
 from quorate.checker.ir.cuts import with_cut_steps
 from quorate.checker.ir.verify import verify
+from quorate.checker.semantics import System
 from quorate.models.language import LostDisk, RestoredDisk
-from quorate.models.semantics import System
 
 from ..programs import compile_once
 from ..support.cut_store import Store

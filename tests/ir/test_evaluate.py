@@ -4,8 +4,8 @@ import random
 
 import pytest
 
+from quorate.checker.semantics import Outcome
 from quorate.models.language import Protocol
-from quorate.models.semantics import Outcome
 
 from ..support.evaluation import LENGTH, WALKS, DifferentialHarness
 from ..tiers import thin

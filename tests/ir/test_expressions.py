@@ -8,8 +8,8 @@ import pytest
 
 from quorate.checker.frontend import compile_model
 from quorate.checker.ir import Program
+from quorate.checker.semantics import State, System
 from quorate.models.language import ModelError
-from quorate.models.semantics import State, System
 
 from ..support.expression_models import REFS, drawn_fields, drawn_probes, load, source
 from ..tiers import thin

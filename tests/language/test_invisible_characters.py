@@ -2,12 +2,12 @@
 
 import pytest
 
+from quorate.checker.semantics.node_protocol import BadReply, parse_reply
 from quorate.checker.workflows.ci.document import TomlDocument
 from quorate.logs import follow
 from quorate.models.language import ModelError, explanation
 from quorate.models.language.characters import describe_invisible
 from quorate.models.language.never import parse_user_expression
-from quorate.models.semantics.node_protocol import BadReply, parse_reply
 from quorate.traces.stored.document import load
 
 from ..logs.toys import Talk

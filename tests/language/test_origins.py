@@ -8,13 +8,13 @@ import sys
 import pytest
 
 from quorate.checker import check
+from quorate.checker.semantics import System
 from quorate.invariants import ClientHistory
 from quorate.models.language import Process
 from quorate.models.language.origins import Origin, is_bundled, origin_of, origin_of_file
 from quorate.models.language.sources import find_def, find_nodes, function_of, is_compiled_from, read_tree
 from quorate.models.mutants import MUTANTS
 from quorate.models.raft import Server
-from quorate.models.semantics import System
 from quorate.traces import Trace
 
 

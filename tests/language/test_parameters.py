@@ -6,6 +6,7 @@ from typing import Annotated, Any
 
 import pytest
 
+from quorate.checker.semantics import System
 from quorate.models.language import (
     AtMost,
     Cluster,
@@ -19,7 +20,6 @@ from quorate.models.language import (
     shared,
     volatile,
 )
-from quorate.models.semantics import System
 
 from .errors import raises_code
 

@@ -9,7 +9,7 @@ import pytest
 from quorate.checker import check, check_for, prove, replay, simulate
 from quorate.checker.core import Limits
 from quorate.checker.loading.excess import with_excess
-from quorate.models.semantics import PropertyEvaluator, System
+from quorate.checker.semantics import PropertyEvaluator, System
 
 from ..support.limits import (
     AS_BOUND,

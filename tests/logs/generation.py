@@ -7,10 +7,10 @@ from collections.abc import Iterator
 from dataclasses import fields
 from typing import Any
 
+from quorate.checker.semantics import Kind, Outcome, State, Step, System
+from quorate.checker.semantics.evaluator import PropertyEvaluator
 from quorate.logs import BacksUp, Crashes, Looks, Observation, Receives, Sent, Takes
 from quorate.logs.events import DISK_FATES
-from quorate.models.semantics import Kind, Outcome, State, Step, System
-from quorate.models.semantics.evaluator import PropertyEvaluator
 
 Walk = list[tuple[Step, Outcome]]
 

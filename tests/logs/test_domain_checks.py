@@ -6,10 +6,10 @@ from typing import Annotated, Any
 
 import pytest
 
+from quorate.checker.semantics import OutOfDomainError
+from quorate.checker.semantics.resolve import Resolver
 from quorate.logs.domain_checks import update_check
 from quorate.models.language import AtMost, Range
-from quorate.models.semantics import OutOfDomainError
-from quorate.models.semantics.resolve import Resolver
 
 Small = Annotated[int, Range(0, 2)]
 Open = Annotated[int, Range(0, "most")]

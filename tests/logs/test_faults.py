@@ -7,6 +7,7 @@ from typing import Annotated
 
 import pytest
 
+from quorate.checker.semantics import Kind, Outcome, System
 from quorate.logs import BacksUp, Crashes, Looks, Receives, Saves, Sent, Takes, follow
 from quorate.logs.validator import LogValidator
 from quorate.models.language import (
@@ -39,7 +40,6 @@ from quorate.models.language import (
     step_invariant,
     sync,
 )
-from quorate.models.semantics import Kind, Outcome, System
 from quorate.traces import verify
 
 from ..tiers import thin

@@ -12,11 +12,11 @@ from jsonschema import Draft202012Validator
 
 import quorate.logs
 from quorate.checker.loading import bundled
+from quorate.checker.semantics import System
+from quorate.checker.semantics.domains import NamedDomain
 from quorate.logs import BacksUp, Begins, Crashes, Looks, Observation, Receives, Saves, Sent, Size, Takes
 from quorate.logs.jsonl import JsonEventReader
 from quorate.logs.validator import LogValidator
-from quorate.models.semantics import System
-from quorate.models.semantics.domains import NamedDomain
 from quorate.traces import TraceError
 from quorate.traces.stored.values import encode, get_record_fields
 

@@ -8,9 +8,9 @@ from typing import Any
 
 import pytest
 
+from quorate.checker.semantics import Kind
 from quorate.logs import Followed, Verdict, follow
 from quorate.models.language import ModelError, Protocol
-from quorate.models.semantics import Kind
 
 from ..zoo.networks import HeardAgain, LeftThere
 from ..zoo.unions import Annexed

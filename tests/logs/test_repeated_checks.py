@@ -4,6 +4,7 @@ from typing import Annotated
 
 import pytest
 
+from quorate.checker.semantics import System
 from quorate.logs import Crashes, Takes, tracking
 from quorate.models.language import (
     Cluster,
@@ -17,7 +18,6 @@ from quorate.models.language import (
     initial,
     invariant,
 )
-from quorate.models.semantics import System
 
 from .helpers import outcome, validate
 

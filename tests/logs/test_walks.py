@@ -11,10 +11,10 @@ from typing import Any
 
 import pytest
 
+from quorate.checker.semantics import Domain, System
 from quorate.logs import Looks, Observation, Receives, Sent, Takes
 from quorate.logs.merge import LogMerger
 from quorate.logs.validator import LogValidator
-from quorate.models.semantics import Domain, System
 from quorate.traces.stored.values import get_record_fields
 
 from ..support.logged_models import MODELS

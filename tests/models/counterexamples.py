@@ -19,8 +19,8 @@ import pytest
 
 from quorate.checker import check
 from quorate.checker.loading.model import load
+from quorate.checker.semantics import Outcome, PropertyEvaluator, System
 from quorate.models.mutants import MUTANTS
-from quorate.models.semantics import Outcome, PropertyEvaluator, System
 from quorate.traces import Moment, Trace
 from quorate.traces.replaying.violations import find_property
 

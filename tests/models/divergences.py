@@ -7,8 +7,8 @@ rewrites `divergences.txt`. In its diff, check that each step is one that the mu
 
 from pathlib import Path
 
+from quorate.checker.semantics import System
 from quorate.models.mutants import MUTANTS
-from quorate.models.semantics import System
 from quorate.traces.stored.states import encode_state
 
 from . import counterexamples

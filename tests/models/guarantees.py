@@ -15,8 +15,8 @@ from typing import NamedTuple
 import pytest
 
 from quorate.checker import Limits, check_for, shrink
-from quorate.models.semantics import System
-from quorate.models.semantics.properties import properties
+from quorate.checker.semantics import System
+from quorate.checker.semantics.properties import properties
 
 from .counterexamples import label_trace
 

@@ -1,6 +1,6 @@
 """Executions that a test spells out step by step. Processes are given by their rank in the only cluster."""
 
-from quorate.models.semantics import Envelope, Kind, Outcome, PropertyEvaluator, Step, System
+from quorate.checker.semantics import Envelope, Kind, Outcome, PropertyEvaluator, Step, System
 
 
 class Script:

@@ -2,13 +2,13 @@
 
 import pytest
 
+from quorate.checker.semantics import System
+from quorate.checker.semantics.recovery.checker import RecoveryChecker
 from quorate.models.byzantine import hotstuff, pbft, tendermint
 from quorate.models.byzantine.hotstuff import HotStuff
 from quorate.models.byzantine.pbft import PBFT
 from quorate.models.byzantine.tendermint import Tendermint
 from quorate.models.language.recovery import recovery_goals
-from quorate.models.semantics import System
-from quorate.models.semantics.recovery.checker import RecoveryChecker
 
 from .scripts import Blocked, Script
 

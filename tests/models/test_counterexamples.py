@@ -3,9 +3,9 @@
 import pytest
 
 from quorate.checker.frontend import compile_model
+from quorate.checker.semantics import System
 from quorate.checker.strategies.traces.recorded_violation import is_fixed_through_shared_code
 from quorate.models.mutants import MUTANTS
-from quorate.models.semantics import System
 from quorate.traces import Replay
 from quorate.traces import replay as replay_trace
 from quorate.traces.replaying.violations import explained

@@ -9,6 +9,8 @@ from typing import Annotated
 import pytest
 
 from quorate.checker import Verdict, check
+from quorate.checker.semantics import System
+from quorate.checker.semantics.properties import properties
 from quorate.models.kafka import Broker, ExpandIsr, Fetch, Role
 from quorate.models.language import (
     Cluster,
@@ -34,8 +36,6 @@ from quorate.models.raft import AppendEntries, Term
 from quorate.models.raft.compaction import InstallSnapshot
 from quorate.models.raft.fsync import FsyncRaft
 from quorate.models.raft.state_machine import MachineRaft
-from quorate.models.semantics import System
-from quorate.models.semantics.properties import properties
 
 
 def code_lines(cls):

@@ -11,9 +11,9 @@ from quorate.checker.frontend import check_unused
 from quorate.checker.ir.facts import find_facts
 from quorate.checker.pipeline import building, safety_check
 from quorate.checker.reduction.network_reads import find_network_reads
+from quorate.checker.semantics import Outcome, PropertyEvaluator, System
+from quorate.checker.semantics.facts import facts_of
 from quorate.models.mutants import MUTANTS, STUCK_MUTANTS
-from quorate.models.semantics import Outcome, PropertyEvaluator, System
-from quorate.models.semantics.facts import facts_of
 from quorate.traces import Trace
 
 from ..codegen.ceilings import check_neighbours

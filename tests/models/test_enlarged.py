@@ -8,8 +8,8 @@ import pytest
 
 from quorate.checker import simulate
 from quorate.checker.loading import bundled
+from quorate.checker.semantics import Outcome, PropertyEvaluator, System
 from quorate.models.language import ModelError, Protocol
-from quorate.models.semantics import Outcome, PropertyEvaluator, System
 
 from ..tiers import thin
 

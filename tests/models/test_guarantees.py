@@ -3,8 +3,8 @@
 import pytest
 
 from quorate.checker.runtime.pool import run_forked
-from quorate.models.semantics import System
-from quorate.models.semantics.properties import properties
+from quorate.checker.semantics import System
+from quorate.checker.semantics.properties import properties
 from quorate.models.zab import Zab
 
 from .counterexamples import replay

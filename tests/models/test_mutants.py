@@ -6,9 +6,9 @@ import pytest
 
 from quorate.checker import Verdict, check
 from quorate.checker.loading.bundled import BundledModel, everything
+from quorate.checker.semantics import PropertyEvaluator, System
 from quorate.models.language import Protocol
 from quorate.models.mutants import MUTANTS, Mutant
-from quorate.models.semantics import PropertyEvaluator, System
 
 from ..tiers import thin
 

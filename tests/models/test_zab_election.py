@@ -5,9 +5,9 @@ from __future__ import annotations
 import pytest
 
 from quorate.checker import Verdict, check, simulate
+from quorate.checker.semantics import Kind, Step
 from quorate.invariants import single_leader_per_epoch_ever
 from quorate.models.language import Cluster, action, cluster, volatile
-from quorate.models.semantics import Kind, Step
 from quorate.models.zab.election import Election, Round, Server, State
 
 from .explored import check_size

@@ -5,9 +5,9 @@ from __future__ import annotations
 import pytest
 
 from quorate.checker import Verdict, check
+from quorate.checker.semantics import Kind, Step
 from quorate.invariants import epoch_begun_with_history
 from quorate.models.language import action
-from quorate.models.semantics import Kind, Step
 from quorate.models.zab import Peer, Value, ZabCoarse
 from quorate.models.zab.sync import ZabSync
 

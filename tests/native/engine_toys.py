@@ -12,7 +12,7 @@ from quorate.checker.core import Limits, Options, Problem, Symmetry
 from quorate.checker.engines.native.base.linker import NativeProgram
 from quorate.checker.engines.native.base.model import NativeModel
 from quorate.checker.engines.reference import ReferenceExplorer
-from quorate.models.semantics import (
+from quorate.checker.semantics import (
     Cut,
     Outcome,
     Property,
@@ -24,7 +24,7 @@ from quorate.models.semantics import (
     System,
     Tried,
 )
-from quorate.models.semantics.steps import Kind
+from quorate.checker.semantics.steps import Kind
 
 FACTOR = 0x9E3779B97F4A7C15
 TEXT = """

@@ -7,6 +7,7 @@ from typing import Annotated
 import pytest
 
 from quorate.checker import ModelFailed, Result, Verdict
+from quorate.checker.semantics import Outcome, System
 from quorate.models.language import (
     Bag,
     Cluster,
@@ -29,7 +30,6 @@ from quorate.models.language import (
     receive,
     require,
 )
-from quorate.models.semantics import Outcome, System
 from quorate.traces import Replay, replay, verify, write
 
 from ..zoo.agreement import check

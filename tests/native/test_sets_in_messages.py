@@ -8,6 +8,7 @@ from typing import Annotated
 import pytest
 
 from quorate.checker import Limits, simulate
+from quorate.checker.semantics import Envelope, Outcome
 from quorate.models.language import (
     AtMost,
     Bag,
@@ -29,7 +30,6 @@ from quorate.models.language import (
     record,
     require,
 )
-from quorate.models.semantics import Envelope, Outcome
 
 from ..codegen.lower.symmetric import Canon
 from ..tiers import thin

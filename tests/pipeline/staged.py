@@ -12,10 +12,10 @@ from quorate.checker.core.results.temporal import TemporalCoverage
 from quorate.checker.frontend.caching import translations
 from quorate.checker.pipeline import automatic, building, execute, goal_check, plan, reviews, safety_check, temporal
 from quorate.checker.reporting.formats import ReportCase
+from quorate.checker.semantics import instance
 from quorate.checker.strategies import problem
 from quorate.checker.strategies.temporal import raising as temporal_bounds
 from quorate.models.language import always_eventually, design_rule, invariant, recovery_goal
-from quorate.models.semantics import instance
 
 from ..budgets import nothing
 from ..recovery import mirror

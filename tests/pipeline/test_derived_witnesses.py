@@ -12,6 +12,8 @@ import pytest
 from quorate.checker import ModelFailed, check, ir
 from quorate.checker.frontend import compile_model
 from quorate.checker.pipeline import execute
+from quorate.checker.semantics import PropertyEvaluator, System
+from quorate.checker.semantics.random_values import draw_value
 from quorate.checker.strategies.vacuity import search
 from quorate.checker.strategies.vacuity.derivation import DerivedWitness, cases_of, derive_witnesses
 from quorate.checker.strategies.vacuity.expressions import never_any
@@ -38,8 +40,6 @@ from quorate.models.language import (
 )
 from quorate.models.language.diagnostics import Code, select_warnings
 from quorate.models.language.protocol import with_never
-from quorate.models.semantics import PropertyEvaluator, System
-from quorate.models.semantics.random_values import draw_value
 from quorate.models.two_phase_commit import TwoPhaseCommit
 
 Count = Annotated[int, Range(0, "top")]

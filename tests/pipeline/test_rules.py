@@ -9,10 +9,10 @@ from pathlib import Path
 import pytest
 
 from quorate.checker import Limits, check, check_for
+from quorate.checker.semantics import System
+from quorate.checker.semantics.properties import properties
 from quorate.models.language import ModelError, Protocol, action, design_rule, invariant, shared
 from quorate.models.raft import Raft
-from quorate.models.semantics import System
-from quorate.models.semantics.properties import properties
 from quorate.testing import assert_holds
 
 from ..support.commands import failing, quorate

@@ -7,8 +7,8 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
+from quorate.checker.semantics import domains
 from quorate.checker.workflows.ci.values import KEYS
-from quorate.models.semantics import domains
 from quorate.traces.stored.document import load_validator
 from quorate.traces.stored.inputs import MAX_NESTING, walk
 

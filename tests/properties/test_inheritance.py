@@ -2,6 +2,7 @@
 
 import pytest
 
+from quorate.checker.semantics import PropertyEvaluator, System
 from quorate.checker.strategies.problem import compile_problem
 from quorate.invariants import at_most_once, quorum_log, read_confirmed, read_current
 from quorate.models.language import Cluster, ModelError, Process, Protocol, cluster, durable, invariant
@@ -10,7 +11,6 @@ from quorate.models.raft.clients import ClientsRaft
 from quorate.models.raft.membership import MembershipRaft
 from quorate.models.raft.reads import ReadIndexRaft
 from quorate.models.raft.sessions import SessionRaft
-from quorate.models.semantics import PropertyEvaluator, System
 
 
 @pytest.mark.parametrize("order", [1, -1])

@@ -8,12 +8,12 @@ from quorate.checker.loading import bundled
 from quorate.checker.loading.model import load
 from quorate.checker.pipeline.plan import plan_searches
 from quorate.checker.pipeline.request import CheckRequest
+from quorate.checker.semantics import System
+from quorate.checker.semantics.retransmissions import declared_retransmissions, with_retransmissions
 from quorate.checker.strategies.bounds import retransmission_bound as flooding
 from quorate.checker.strategies.traces.replay import replay
 from quorate.models.language import Bag, Fifo, ModelError, Ref
 from quorate.models.paxos.multi_paxos import Commit, MultiPaxos, Replica
-from quorate.models.semantics import System
-from quorate.models.semantics.retransmissions import declared_retransmissions, with_retransmissions
 from quorate.traces import Replay
 
 from . import tills

@@ -11,6 +11,7 @@ from quorate import traces
 from quorate.checker import check, check_for, replay
 from quorate.checker.pipeline.execute import run_check
 from quorate.checker.pipeline.request import CheckRequest
+from quorate.checker.semantics import System
 from quorate.checker.strategies.recovery import runs, schedule
 from quorate.models.language import (
     Bag,
@@ -37,7 +38,6 @@ from quorate.models.language import (
     require,
     shared,
 )
-from quorate.models.semantics import System
 from quorate.models.two_phase_sites import TwoPhaseSites
 
 from ..support.recovery_warnings import own_warnings

@@ -8,6 +8,8 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from quorate.checker import Limits, check, simulate
+from quorate.checker.semantics import State, System
+from quorate.checker.semantics.recovery import RecoveryChecker
 from quorate.models.language import (
     Cluster,
     ModelError,
@@ -24,8 +26,6 @@ from quorate.models.language import (
     shared,
 )
 from quorate.models.language.recovery import recovery_goals
-from quorate.models.semantics import State, System
-from quorate.models.semantics.recovery import RecoveryChecker
 
 from . import mirror
 from .mirror import Mirroring

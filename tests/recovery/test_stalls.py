@@ -7,8 +7,8 @@ import pytest
 
 from quorate.checker import check, check_for, replay
 from quorate.checker.reporting import brief
+from quorate.checker.semantics.recovery import search, separate
 from quorate.checker.strategies.recovery import machine_code, schedule
-from quorate.models.semantics.recovery import search, separate
 
 from ..codegen.lower.harness import load
 from ..tiers import thin

@@ -6,8 +6,8 @@ import pytest
 
 from quorate.checker import check
 from quorate.checker.reporting import brief
+from quorate.checker.semantics import paired_runs
 from quorate.checker.strategies.recovery import machine_code, start_states
-from quorate.models.semantics import paired_runs
 
 from ..codegen.lower.harness import load
 

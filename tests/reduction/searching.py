@@ -10,8 +10,8 @@ from quorate.checker.engines.reference import ReferenceExplorer
 from quorate.checker.engines.reference.subsumption import SubsumptionExplorer
 from quorate.checker.frontend import compile_model
 from quorate.checker.reduction.builder import build_reduction
+from quorate.checker.semantics import PropertyEvaluator, State, System
 from quorate.models.language import MessageSet, Protocol
-from quorate.models.semantics import PropertyEvaluator, State, System
 
 
 def problem_of(protocol: Protocol, *, symmetry: bool = False, judged: Iterable[str] | None = None) -> Problem:

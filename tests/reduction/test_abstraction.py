@@ -12,6 +12,7 @@ from quorate.checker import check
 from quorate.checker.frontend import check_unused, compile_model
 from quorate.checker.ir.printer import show
 from quorate.checker.reduction.abstraction import abstract_network, concretise_trace
+from quorate.checker.semantics import Kind, Outcome, System
 from quorate.models.language import (
     Bag,
     Cluster,
@@ -35,7 +36,6 @@ from quorate.models.language import (
     step_invariant,
 )
 from quorate.models.mutants import MUTANTS
-from quorate.models.semantics import Kind, Outcome, System
 from quorate.traces import Moment, Trace, needs, verify
 
 from ..language.errors import raises_code

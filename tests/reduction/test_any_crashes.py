@@ -8,6 +8,7 @@ import pytest
 
 from quorate.checker.core import ANY, ModelFailed, Options, Verdict
 from quorate.checker.reduction.crashes import uncounted_faults, unlimited_crash_bounds
+from quorate.checker.semantics import Kind, System
 from quorate.checker.strategies.exhaustive import explore
 from quorate.checker.strategies.problem import compile_problem
 from quorate.checker.strategies.unbounded_network import check_unbounded
@@ -31,7 +32,6 @@ from quorate.models.language import (
     restart,
     volatile,
 )
-from quorate.models.semantics import Kind, System
 
 from ..programs import compile_once
 

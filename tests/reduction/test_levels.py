@@ -14,10 +14,10 @@ from quorate.checker.core.reduction.dead_messages import SecondCopy
 from quorate.checker.frontend import compile_model
 from quorate.checker.reduction.abstraction import abstract_network
 from quorate.checker.reduction.builder import build_reduction
+from quorate.checker.semantics import PropertyEvaluator, System
 from quorate.checker.strategies.exhaustive import explore
 from quorate.checker.strategies.problem import CompiledProblem
 from quorate.checker.strategies.unbounded_network import on_network
-from quorate.models.semantics import PropertyEvaluator, System
 
 from ..examples import examples
 from ..support.expression_models import load

@@ -8,8 +8,8 @@ from random import Random
 from typing import Any
 
 from quorate.checker.reduction.monotonicity import Monotonicity, MonotonicityScope, network_readers
+from quorate.checker.semantics import State, System
 from quorate.models.language import Process
-from quorate.models.semantics import State, System
 
 from ..ir.random_expressions import draw
 from ..programs import compile_once

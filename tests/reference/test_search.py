@@ -11,8 +11,8 @@ import pytest
 
 from quorate.checker import Limits, ModelFailed, Result, Verdict, bmc, simulate
 from quorate.checker import check as check_by
+from quorate.checker.semantics import State, System
 from quorate.models.language import Protocol, action, constraint, initial, invariant, require, shared, vacuous_unless
-from quorate.models.semantics import State, System
 
 from ..language.errors import mentions, raises_code
 from ..support.penned import Penned

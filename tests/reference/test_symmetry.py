@@ -7,6 +7,7 @@ import pytest
 from quorate.checker import check as check_by
 from quorate.checker.core import Options, Problem, SelfCheckFailed, WalkOptions, reconstruct_trace, symmetry_of
 from quorate.checker.engines.reference import ReferenceExplorer, Walker
+from quorate.checker.semantics import PropertyEvaluator, System
 from quorate.checker.strategies.exhaustive import Engine
 from quorate.models.language import (
     Bag,
@@ -26,7 +27,6 @@ from quorate.models.language import (
     require,
     step_invariant,
 )
-from quorate.models.semantics import PropertyEvaluator, System
 
 from ..language.errors import mentions
 from ..zoo import symmetry

@@ -8,10 +8,10 @@ from functools import cache
 from quorate.checker import Limits, Result, check
 from quorate.checker.core import Verdict, Violation
 from quorate.checker.reporting.formats import ReportCase
+from quorate.checker.semantics import System
 from quorate.models.classic.peterson import Peterson
 from quorate.models.language import ModelError, Place, Protocol
 from quorate.models.mutants import MUTANTS
-from quorate.models.semantics import System
 from quorate.models.two_phase_commit import TwoPhaseCommit
 from quorate.traces import Trace, replay, write
 

@@ -5,9 +5,9 @@ import pytest
 from quorate.checker import check
 from quorate.checker.core.results.fault_model import describe_faults
 from quorate.checker.reporting import brief, result_json, text
+from quorate.checker.semantics import System
 from quorate.models.language import Cluster, Crash, Fifo, Process, Protocol, action, cluster, durable, restart, sync
 from quorate.models.raft import Raft
-from quorate.models.semantics import System
 
 from ..traces.faulty_toys import CarefulVoter, Echoes, RestoredVotes, Votes
 

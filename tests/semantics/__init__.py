@@ -1,1 +1,1 @@
-"""Tests of quorate.models.semantics."""
+"""Tests of quorate.checker.semantics."""

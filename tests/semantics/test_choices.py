@@ -8,9 +8,8 @@ from typing import Annotated, NamedTuple
 
 import pytest
 
-from quorate.models.language import Map, Protocol, Range, action, require, shared
-from quorate.models.semantics import Cut, System
-from quorate.models.semantics.domains import (
+from quorate.checker.semantics import Cut, System
+from quorate.checker.semantics.domains import (
     IntDomain,
     MapDomain,
     RecordDomain,
@@ -19,6 +18,7 @@ from quorate.models.semantics.domains import (
     base,
     combinations,
 )
+from quorate.models.language import Map, Protocol, Range, action, require, shared
 
 N = Annotated[int, Range(0, "top")]
 

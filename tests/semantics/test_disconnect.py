@@ -6,6 +6,7 @@ from typing import Annotated, Any
 
 import pytest
 
+from quorate.checker.semantics import Kind, Outcome, State, Step, StepFailed, System
 from quorate.models.language import (
     Cluster,
     Crash,
@@ -22,7 +23,6 @@ from quorate.models.language import (
     require,
     restart,
 )
-from quorate.models.semantics import Kind, Outcome, State, Step, StepFailed, System
 
 
 @message

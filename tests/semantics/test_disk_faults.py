@@ -4,6 +4,7 @@ from typing import Annotated
 
 import pytest
 
+from quorate.checker.semantics import Interruption, Kind, PropertyEvaluator, Step, System
 from quorate.models.language import (
     Cluster,
     Crash,
@@ -30,7 +31,6 @@ from quorate.models.language import (
     sync,
     volatile,
 )
-from quorate.models.semantics import Interruption, Kind, PropertyEvaluator, Step, System
 
 Count = Annotated[int, Range(0, 2)]
 A = Ref("nodes", 0)

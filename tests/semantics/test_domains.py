@@ -6,11 +6,11 @@ from typing import Annotated, Any
 
 import pytest
 
+from quorate.checker.semantics import OutOfDomainError, System
+from quorate.checker.semantics.domains import IdentityDomain, IntDomain, MapDomain
+from quorate.checker.semantics.faults import build_fault_semantics
+from quorate.checker.semantics.resolve import Resolver
 from quorate.models.language import Crash, Map, Partition, Protocol, Range, Ref, shared
-from quorate.models.semantics import OutOfDomainError, System
-from quorate.models.semantics.domains import IdentityDomain, IntDomain, MapDomain
-from quorate.models.semantics.faults import build_fault_semantics
-from quorate.models.semantics.resolve import Resolver
 
 A, B, C = (Ref[Any]("nodes", i) for i in range(3))
 SWAP = {A: B, B: A}

@@ -8,6 +8,8 @@ from typing import Annotated, Any, Self
 import pytest
 
 from quorate.checker import ModelFailed, Verdict, bmc, check
+from quorate.checker.semantics import System
+from quorate.checker.semantics.lineage import is_bundled_protocol
 from quorate.models.language import (
     AtMost,
     Byzantine,
@@ -41,8 +43,6 @@ from quorate.models.language import (
 )
 from quorate.models.language.forwarding import FORWARDED
 from quorate.models.raft import Raft, Server
-from quorate.models.semantics import System
-from quorate.models.semantics.lineage import is_bundled_protocol
 
 
 def verdict(protocol, **options):

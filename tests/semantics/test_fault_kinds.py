@@ -7,10 +7,10 @@ import pytest
 
 from quorate.checker.codegen.layout import faults as layouts
 from quorate.checker.engines.symbolic.system import symbolic_state
+from quorate.checker.semantics import faults as semantics
 from quorate.models.language import Byzantine, Clocks, Crash, LostDisk, Partition, RestoredDisk
 from quorate.models.language import faults as declarations
 from quorate.models.language.faults import Fault, budget_of, counted_faults, forging_faults
-from quorate.models.semantics import faults as semantics
 
 
 @pytest.mark.parametrize(

@@ -7,6 +7,7 @@ from typing import Annotated, Any
 import pytest
 
 from quorate.checker import Verdict, check
+from quorate.checker.semantics import Kind, Outcome, State, Step, System
 from quorate.models.language import (
     Bag,
     Cluster,
@@ -33,7 +34,6 @@ from quorate.models.language import (
     step_invariant,
     volatile,
 )
-from quorate.models.semantics import Kind, Outcome, State, Step, System
 
 from ..language.errors import mentions, raises_code
 

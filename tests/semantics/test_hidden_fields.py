@@ -2,10 +2,10 @@
 
 import pytest
 
+from quorate.checker.semantics import System
+from quorate.checker.semantics.recovery.watched_view import Read, WatchedView
 from quorate.logs import Takes
 from quorate.models.language import Cluster, Process, Protocol, Ref, action, cluster, durable, invariant
-from quorate.models.semantics import System
-from quorate.models.semantics.recovery.watched_view import Read, WatchedView
 
 from ..logs.helpers import outcome
 from ..support.field_reads import SPELLINGS

@@ -4,11 +4,11 @@ import json
 
 import pytest
 
+from quorate.checker.semantics.json_input import parse_number
+from quorate.checker.semantics.node_faults import FAULTS
+from quorate.checker.semantics.node_protocol import parse_offer, parse_reply
 from quorate.logs import Verdict, follow
 from quorate.models.language import ModelError
-from quorate.models.semantics.json_input import parse_number
-from quorate.models.semantics.node_faults import FAULTS
-from quorate.models.semantics.node_protocol import parse_offer, parse_reply
 from quorate.traces.stored.document import load
 
 from ..logs.toys import Talk

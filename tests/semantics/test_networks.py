@@ -6,10 +6,10 @@ from typing import Any
 
 import pytest
 
+from quorate.checker.semantics.network import NetworkFull, NetworkSemantics, build_network_semantics
+from quorate.checker.semantics.state import Envelope
 from quorate.models.language import Bag, Fifo, MessageSet, Ref
 from quorate.models.language.networks import Network
-from quorate.models.semantics.network import NetworkFull, NetworkSemantics, build_network_semantics
-from quorate.models.semantics.state import Envelope
 
 from ..language.errors import raises_code
 

@@ -12,6 +12,7 @@ from quorate.checker import ModelFailed, Verdict
 from quorate.checker.codegen.layout.state import StateLayout
 from quorate.checker.frontend import compile_model
 from quorate.checker.ir.printer import show
+from quorate.checker.semantics import System
 from quorate.models.language import (
     Bag,
     Cluster,
@@ -30,7 +31,6 @@ from quorate.models.language import (
     receive,
     require,
 )
-from quorate.models.semantics import System
 
 from ..tiers import thin
 from ..zoo.agreement import check

@@ -4,8 +4,8 @@ import pickle
 
 import pytest
 
+from quorate.checker.semantics import Envelope, Kind, Step, System
 from quorate.models.language import Bag, Byzantine, ModelError, Ref, is_faulty
-from quorate.models.semantics import Envelope, Kind, Step, System
 
 from ..support.signed_votes import Node, Order, Vote, Voting
 

@@ -6,6 +6,17 @@ from typing import Annotated
 
 import pytest
 
+from quorate.checker.semantics import (
+    Cut,
+    Kind,
+    Outcome,
+    OutOfDomainError,
+    PropertyEvaluator,
+    State,
+    Step,
+    StepFailed,
+    System,
+)
 from quorate.models.language import (
     Bag,
     Cluster,
@@ -26,17 +37,6 @@ from quorate.models.language import (
     restart,
     step_invariant,
     volatile,
-)
-from quorate.models.semantics import (
-    Cut,
-    Kind,
-    Outcome,
-    OutOfDomainError,
-    PropertyEvaluator,
-    State,
-    Step,
-    StepFailed,
-    System,
 )
 
 Small = Annotated[int, Range(0, 3)]

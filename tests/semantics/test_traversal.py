@@ -1,6 +1,6 @@
 """Breadth-first traversal."""
 
-from quorate.models.semantics.traversal import BreadthFirst
+from quorate.checker.semantics.traversal import BreadthFirst
 
 EDGES = {0: [1, 2], 1: [3, 0], 2: [3, 4], 3: [5], 4: [], 5: [5], 6: [0]}
 

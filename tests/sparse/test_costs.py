@@ -9,9 +9,9 @@ from quorate.checker import Verdict, check
 from quorate.checker.codegen.layout.slot_estimates import estimate_slots
 from quorate.checker.codegen.lower.methods import masks
 from quorate.checker.engines.native.base import selfcheck
+from quorate.checker.semantics import Outcome, System, lazy_copies
 from quorate.checker.strategies.vacuity.walks import WalkAllowance, list_initial_moments, take_walk
 from quorate.models.language import Map, Protocol, Range, action, every, invariant, require, shared
-from quorate.models.semantics import Outcome, System, lazy_copies
 
 from ..codegen.lower.harness import check_lowering
 from ..programs import compile_once

@@ -2,7 +2,7 @@
 
 import pytest
 
-from quorate.models.semantics import System
+from quorate.checker.semantics import System
 
 from ..codegen.lower.harness import load
 from ..fuzz.drawn_arguments import MODEL

@@ -10,9 +10,9 @@ from quorate.checker.codegen.layout import SlotOverflow, SlotRep
 from quorate.checker.codegen.layout.bitsets import BitSet
 from quorate.checker.codegen.layout.domains import rep_for_domain
 from quorate.checker.codegen.layout.room import ALL_DENSE, Room, more_slots, slots_for
+from quorate.checker.semantics import System
+from quorate.checker.semantics import domains as d
 from quorate.models.language import Map
-from quorate.models.semantics import System
-from quorate.models.semantics import domains as d
 
 from ..codegen.lower.harness import random_domain_value
 from .models import Mailbox

@@ -5,9 +5,9 @@ from itertools import product
 import pytest
 
 from quorate.checker import check
+from quorate.checker.semantics import System
 from quorate.models.language.decorators import Disabled
 from quorate.models.language.refinement import refinements_of
-from quorate.models.semantics import System
 
 from ..support.reachability import reachable, successors
 from ..tiers import thin

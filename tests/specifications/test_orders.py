@@ -12,6 +12,7 @@ from typing import Annotated, Literal
 import pytest
 
 from quorate.checker import check
+from quorate.checker.semantics import Kind, Outcome, PropertyEvaluator, Step, StepFailed, System
 from quorate.invariants import (
     ClientHistory,
     ClientOf,
@@ -25,7 +26,6 @@ from quorate.invariants import (
 from quorate.invariants.monitoring import MONITOR, with_monitor
 from quorate.models.language import Cluster, Range, action, cluster, constraint, durable, record, require
 from quorate.models.language.decorators import Disabled
-from quorate.models.semantics import Kind, Outcome, PropertyEvaluator, Step, StepFailed, System
 from quorate.traces.explanation.why.orders import find_conflict
 
 Small = Annotated[int, Range(0, 2)]

@@ -6,10 +6,10 @@ import pytest
 
 from quorate.checker import check
 from quorate.checker.frontend import compile_model
+from quorate.checker.semantics import System
 from quorate.models.language import ModelError
 from quorate.models.language.decorators import Disabled
 from quorate.models.language.refinement import refinements_of
-from quorate.models.semantics import System
 
 from ..codegen.lower.harness import load
 from ..support.reachability import reachable

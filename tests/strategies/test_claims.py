@@ -15,6 +15,7 @@ from quorate.checker.core.runs import Search
 from quorate.checker.frontend import compile_model
 from quorate.checker.ir.features import constant_invariants
 from quorate.checker.reporting import brief, result_json, text
+from quorate.checker.semantics.retransmissions import takes_retransmissions
 from quorate.checker.strategies.bounds.frontier import build_scope
 from quorate.models.language import (
     Bag,
@@ -39,7 +40,6 @@ from quorate.models.language import (
 from quorate.models.paxos import Paxos
 from quorate.models.paxos.multi_paxos import MultiPaxos, Replica
 from quorate.models.raft import Raft
-from quorate.models.semantics.retransmissions import takes_retransmissions
 
 from ..tiers import thin
 from .plans import at_most_walks, bounds_of, keep_only, plan

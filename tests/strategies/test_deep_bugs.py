@@ -4,9 +4,9 @@ import pytest
 
 from quorate.checker import check_for
 from quorate.checker.core.runs import Walks
+from quorate.checker.semantics import System
+from quorate.checker.semantics.properties import properties
 from quorate.models.mutants import MUTANTS
-from quorate.models.semantics import System
-from quorate.models.semantics.properties import properties
 
 from ..tiers import thin
 from .plans import keep_only

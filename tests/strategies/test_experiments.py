@@ -9,11 +9,11 @@ from quorate.checker import ModelFailed, check_for
 from quorate.checker.core.run_kinds import SearchNetwork
 from quorate.checker.core.runs import Search
 from quorate.checker.reduction import resends
+from quorate.checker.semantics import Kind
+from quorate.checker.semantics.recovery import search
 from quorate.checker.strategies.bounds import failures, remainders
 from quorate.checker.strategies.perform import perform
 from quorate.checker.strategies.recovery import schedule
-from quorate.models.semantics import Kind
-from quorate.models.semantics.recovery import search
 
 from ..codegen.lower.harness import load
 from ..fuzz.verdicts.work import counted_work

@@ -9,11 +9,11 @@ import pytest
 from quorate.checker import Limits, Violation, shrink, simulate
 from quorate.checker.frontend import compile_model
 from quorate.checker.ir.roles import ParameterRole, classify_parameters
+from quorate.checker.semantics import Kind, Outcome, Step, System
 from quorate.checker.strategies.traces import local_search, shortest_trace
 from quorate.models.language import Protocol, Range, action, constraint, invariant, require, shared
 from quorate.models.mutants import MUTANTS
 from quorate.models.paxos.flexible_paxos import FlexiblePaxos
-from quorate.models.semantics import Kind, Outcome, Step, System
 from quorate.traces import Moment, Trace, verify
 from quorate.traces.moments import Kind as TraceKind
 

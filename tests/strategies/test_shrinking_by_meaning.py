@@ -10,6 +10,7 @@ import pytest
 
 from quorate.checker import check, check_for, shrink
 from quorate.checker.reporting import brief
+from quorate.checker.semantics import Outcome, System
 from quorate.checker.strategies.traces import local_search, shortest_trace, shrinking
 from quorate.models.language import (
     Bag,
@@ -30,7 +31,6 @@ from quorate.models.language import (
     require,
     shared,
 )
-from quorate.models.semantics import Outcome, System
 from quorate.traces import Moment, Trace, verify
 from quorate.traces.display.encoded_values import format_encoded_step
 from quorate.traces.stored.steps import encode_step

@@ -2,8 +2,8 @@
 
 from quorate.checker import shrink
 from quorate.checker.core import Violation
+from quorate.checker.semantics import Interruption
 from quorate.models.language import Ref
-from quorate.models.semantics import Interruption
 
 from ..traces.faulty_toys import A, B, C, Echoes, Offer, Votes, equivocation, run
 

@@ -13,6 +13,7 @@ from click.testing import CliRunner
 from quorate.checker import Limits, Tour, replay, tour
 from quorate.checker.cli import main
 from quorate.checker.engines.reference.coverage import CoverageTarget, CoverageTargets
+from quorate.checker.semantics import Outcome, PropertyEvaluator, State, System
 from quorate.models.classic.die_hard import DieHard
 from quorate.models.language import (
     Bag,
@@ -34,7 +35,6 @@ from quorate.models.language import (
     restart,
     volatile,
 )
-from quorate.models.semantics import Outcome, PropertyEvaluator, State, System
 from quorate.models.two_phase_commit import TwoPhaseCommit
 from quorate.traces import Replay, Trace
 

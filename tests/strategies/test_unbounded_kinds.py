@@ -11,6 +11,7 @@ from quorate.checker import Verdict, check
 from quorate.checker.core import symmetry_of
 from quorate.checker.reduction import local_states
 from quorate.checker.reduction.local_states import LocalReachability
+from quorate.checker.semantics import System
 from quorate.models.language import (
     Bag,
     Cluster,
@@ -28,7 +29,6 @@ from quorate.models.language import (
     require,
     step_invariant,
 )
-from quorate.models.semantics import System
 
 Hour = Annotated[int, Range(0, 3)]
 

@@ -9,8 +9,8 @@ import pytest
 from quorate.checker import Limits, Result, Verdict, check, check_for, replay
 from quorate.checker.core import ANY, NotSymmetric, Symmetry
 from quorate.checker.core.runs import TOO_MANY_STATES, Outcome
+from quorate.checker.semantics import PropertyEvaluator, State
 from quorate.models.language import Bag, Fifo, Protocol
-from quorate.models.semantics import PropertyEvaluator, State
 from quorate.traces import Replay, needs
 
 from .models import Hearing, Listening, Once, Shelved

@@ -11,6 +11,7 @@ from quorate.checker.engines.native.explorer import NativeExplorer
 from quorate.checker.engines.native.running import compile_native
 from quorate.checker.engines.native.tables.model import TableModel
 from quorate.checker.frontend import compile_model
+from quorate.checker.semantics.steps import INTERRUPTED
 from quorate.models.language import (
     Cluster,
     MessageSet,
@@ -28,7 +29,6 @@ from quorate.models.language import (
     require,
     volatile,
 )
-from quorate.models.semantics.steps import INTERRUPTED
 
 from ..native.tables.links import interpreted_model
 from ..reduction.searching import control_states, run_search

@@ -3,10 +3,10 @@
 from __future__ import annotations
 
 from quorate.checker.core import Limits
+from quorate.checker.semantics import System
 from quorate.checker.workflows.compare.difference import Difference, differences
 from quorate.checker.workflows.compare.lockstep import Lockstep
 from quorate.models.language import Protocol
-from quorate.models.semantics import System
 
 
 def find_differences(base: Protocol, candidate: Protocol) -> list[Difference]:

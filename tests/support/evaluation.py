@@ -9,11 +9,11 @@ from typing import Any
 import pytest
 
 from quorate.checker.frontend import compile_model
+from quorate.checker.semantics import Cut, Kind, Outcome, OutOfDomainError, State, Step, StepFailed, System
+from quorate.checker.semantics.domains import NamedDomain
+from quorate.checker.semantics.properties import properties
 from quorate.models.language import Fifo, MessageSet, ModelError, Protocol, Ref
 from quorate.models.language.decorators import Disabled
-from quorate.models.semantics import Cut, Kind, Outcome, OutOfDomainError, State, Step, StepFailed, System
-from quorate.models.semantics.domains import NamedDomain
-from quorate.models.semantics.properties import properties
 
 from ..ir.evaluator import EvaluatorState, run
 

@@ -9,8 +9,8 @@ from quorate.checker.core import Options, Problem, Symmetry, symmetry_of
 from quorate.checker.core.symmetry.permutations import StatePermutation
 from quorate.checker.engines.reference import ReferenceExplorer
 from quorate.checker.frontend import compile_model
+from quorate.checker.semantics import PropertyEvaluator, System
 from quorate.models.language import ModelError, Protocol
-from quorate.models.semantics import PropertyEvaluator, System
 
 from ..reference.orders import Drawing
 from .generated_protocols import protocol_of

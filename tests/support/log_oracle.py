@@ -6,6 +6,7 @@ import random
 from dataclasses import replace
 from functools import cache
 
+from quorate.checker.semantics import Kind, System
 from quorate.logs import Crashes, Looks, Receives, Takes
 from quorate.models.language import (
     Bag,
@@ -23,7 +24,6 @@ from quorate.models.language import (
     receive,
     volatile,
 )
-from quorate.models.semantics import Kind, System
 
 from ..logs.generation import process_fields, random_walk, step_events
 

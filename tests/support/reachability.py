@@ -2,8 +2,8 @@
 
 from itertools import islice
 
-from quorate.models.semantics import Outcome
-from quorate.models.semantics.traversal import BreadthFirst
+from quorate.checker.semantics import Outcome
+from quorate.checker.semantics.traversal import BreadthFirst
 
 
 def successors(system, state):

@@ -16,8 +16,8 @@ from types import CodeType, FunctionType
 from typing import NamedTuple
 from unittest.mock import patch
 
-from quorate.models.semantics import StepFailed
-from quorate.models.semantics.recovery.stall import find_stall
+from quorate.checker.semantics import StepFailed
+from quorate.checker.semantics.recovery.stall import find_stall
 from quorate.traces.display.model_values import order_values, show
 from quorate.traces.explanation import obstacles
 from quorate.traces.explanation.causes import analyse_steps

@@ -7,8 +7,8 @@ from functools import partial
 from quorate.checker.core import Options, Problem, Reduction, symmetry_of
 from quorate.checker.engines.native.tables.tabulation import tabulate
 from quorate.checker.reduction.builder import build_reduction
+from quorate.checker.semantics import PropertyEvaluator, System
 from quorate.models.language import MessageSet, Protocol
-from quorate.models.semantics import PropertyEvaluator, System
 
 from ..programs import compile_once
 

@@ -6,7 +6,7 @@ from unittest.mock import patch
 from quorate.checker.codegen import reuse
 from quorate.checker.codegen.layout.room import ALL_SPARSE
 from quorate.checker.codegen.layout.slot_estimates import estimate_slots
-from quorate.models.semantics import draws
+from quorate.checker.semantics import draws
 
 
 @contextmanager

@@ -7,7 +7,7 @@ from pathlib import Path
 
 from jsonschema import Draft202012Validator
 
-from quorate.models.semantics import System
+from quorate.checker.semantics import System
 from quorate.traces import replay, write
 
 ITF = Draft202012Validator(json.loads((Path(__file__).parents[1] / "traces/itf-schema.json").read_text()))

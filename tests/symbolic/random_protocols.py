@@ -12,8 +12,8 @@ from typing import Any
 
 from hypothesis import strategies as st
 
+from quorate.checker.semantics import Outcome, State, System
 from quorate.models.language import Protocol
-from quorate.models.semantics import Outcome, State, System
 
 from ..support.expression_models import load
 

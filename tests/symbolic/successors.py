@@ -19,8 +19,8 @@ from quorate.checker.engines.symbolic.system.symbolic_state import SymbolicState
 from quorate.checker.engines.symbolic.system.transitions import Move, Transition
 from quorate.checker.engines.symbolic.system.unrolling import merge_states
 from quorate.checker.frontend import compile_model
+from quorate.checker.semantics import Outcome, State, StepFailed, System
 from quorate.models.language import Protocol
-from quorate.models.semantics import Outcome, State, StepFailed, System
 
 Steps = dict[str, set[State | None]]
 """Successor states by step title. None represents a failing step."""

@@ -19,6 +19,7 @@ from quorate.checker.engines.symbolic.solving.queries import Sat, SolverBudget
 from quorate.checker.pipeline.proving.goal import choose_goal
 from quorate.checker.pipeline.proving.request import ProofRequest
 from quorate.checker.pipeline.proving.scope import Scopes
+from quorate.checker.semantics import PropertyEvaluator, System
 from quorate.models.byzantine.tendermint import Tendermint
 from quorate.models.language import ModelError
 from quorate.models.language.proofs import declared_proof, lemmas_of, proof_classes, used_lemmas, with_proof
@@ -26,7 +27,6 @@ from quorate.models.language.protocol import with_explicit
 from quorate.models.mutants import MUTANTS
 from quorate.models.paxos import Paxos
 from quorate.models.raft import Raft
-from quorate.models.semantics import PropertyEvaluator, System
 from quorate.models.zab import Zab
 
 from ..models.counterexamples import label_successors, read

@@ -15,7 +15,7 @@ from quorate.checker.engines.symbolic.solving.induction import Induction
 from quorate.checker.engines.symbolic.system.decoding import decode_state
 from quorate.checker.engines.symbolic.system.unrolling import unroll_initial
 from quorate.checker.frontend import compile_model
-from quorate.models.semantics import Outcome, System
+from quorate.checker.semantics import Outcome, System
 
 from ..examples import examples
 from ..support.cut_store import Store

@@ -16,8 +16,8 @@ from quorate.checker.engines.symbolic.formulas.lifting import lift
 from quorate.checker.engines.symbolic.formulas.logic import all_of, as_term, conj, neg
 from quorate.checker.engines.symbolic.solving.induction import Induction
 from quorate.checker.frontend import compile_model
+from quorate.checker.semantics import Outcome, StepFailed, System
 from quorate.models.language import ModelError
-from quorate.models.semantics import Outcome, StepFailed, System
 
 from ..support.expression_models import load
 from ..tiers import thin

@@ -19,8 +19,8 @@ from quorate.checker.engines.symbolic.formulas.lifting import lift
 from quorate.checker.engines.symbolic.formulas.logic import as_term, iff, neg
 from quorate.checker.engines.symbolic.system.decoding import decode_value
 from quorate.checker.frontend import compile_model
+from quorate.checker.semantics import System
 from quorate.models.language import Bag, Cluster, Fifo, ModelError, Network, Process, Protocol, Sent, cluster
-from quorate.models.semantics import System
 
 from ..zoo.faults import Phones
 from ..zoo.networks import Breaking, HeardAgain, InBag, InQueue, InSet, Lossy, Merged, Poll

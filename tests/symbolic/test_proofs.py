@@ -19,12 +19,12 @@ from quorate.checker.engines.symbolic.solving import obligations
 from quorate.checker.engines.symbolic.solving.queries import Sat, SolverResult
 from quorate.checker.engines.symbolic.solving.workers import DecisionEvent, decide_all
 from quorate.checker.runtime.pool import run_forked
+from quorate.checker.semantics import Outcome, PropertyEvaluator, System
 from quorate.models.language import ModelError, Protocol
 from quorate.models.mutants import MUTANTS
 from quorate.models.mutants.mutant import Mutant
 from quorate.models.paxos.paxos_sets import PaxosSets
 from quorate.models.raft import Raft
-from quorate.models.semantics import Outcome, PropertyEvaluator, System
 from quorate.models.two_phase_commit import TwoPhaseCommit
 from quorate.traces import Replay, Trace, replay, verify, write
 

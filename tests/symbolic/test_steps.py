@@ -8,7 +8,7 @@ from random import Random
 from hypothesis import given
 from hypothesis import strategies as st
 
-from quorate.models.semantics import Outcome
+from quorate.checker.semantics import Outcome
 
 from ..examples import examples
 from ..reference.family import Drawn, protocols

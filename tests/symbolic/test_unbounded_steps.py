@@ -18,7 +18,7 @@ from quorate.checker.engines.symbolic.formulas.logic import iff
 from quorate.checker.engines.symbolic.solving.induction import Induction
 from quorate.checker.engines.symbolic.solving.queries import Sat, SolverBudget, solve
 from quorate.checker.frontend import compile_model
-from quorate.models.semantics import Outcome, PropertyEvaluator, System
+from quorate.checker.semantics import Outcome, PropertyEvaluator, System
 
 from ..examples import examples
 from ..support.expression_models import load

@@ -8,8 +8,8 @@ import networkx
 import pytest
 
 from quorate.checker import check, replay, shrink
+from quorate.checker.semantics import System
 from quorate.models.language import Range, StrongFairness, WeakFairness, action, require, shared
-from quorate.models.semantics import System
 from quorate.traces import EXPORTERS, DoesNotReplay, Replay, TraceError, open_recording, read, verify, write
 
 from ..traces.writers import assert_writers_accept

@@ -14,9 +14,9 @@ from hypothesis import strategies as st
 from quorate.checker import check
 from quorate.checker.core import Options, Problem, symmetry_of
 from quorate.checker.frontend import compile_model
+from quorate.checker.semantics import PropertyEvaluator, System
 from quorate.checker.strategies.problem import CompiledProblem
 from quorate.checker.strategies.temporal.search import check_temporal
-from quorate.models.semantics import PropertyEvaluator, System
 
 from ..examples import examples
 from ..tiers import thin

@@ -5,7 +5,7 @@ from hypothesis import settings
 from hypothesis.stateful import run_state_machine_as_test
 
 from quorate.checker.engines.reference.coverage import CoverageTargets
-from quorate.models.semantics import System
+from quorate.checker.semantics import System
 from quorate.testing import ModelMachine
 
 from ..traces.faulty_toys import Torn, Votes

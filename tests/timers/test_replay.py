@@ -4,8 +4,8 @@ import pytest
 
 from quorate.checker import check, replay
 from quorate.checker.core import Limits
+from quorate.checker.semantics import System
 from quorate.checker.workflows.compare.lockstep import Lockstep
-from quorate.models.semantics import System
 from quorate.traces import Replay
 from quorate.traces.replaying.verify import verify
 

@@ -2,6 +2,7 @@
 
 from typing import Annotated
 
+from quorate.checker.semantics import Interruption, Kind, Step, System
 from quorate.models.language import (
     Bag,
     Byzantine,
@@ -27,7 +28,6 @@ from quorate.models.language import (
     sync,
     volatile,
 )
-from quorate.models.semantics import Interruption, Kind, Step, System
 from quorate.traces import Moment, Trace, explained, verify
 
 Bit = Annotated[int, Range(0, 1)]

@@ -6,9 +6,8 @@ import contextlib
 import random
 from typing import Any
 
-from quorate.models.language import Map
-from quorate.models.semantics import Domain, Envelope, Outcome, State, System
-from quorate.models.semantics.domains import (
+from quorate.checker.semantics import Domain, Envelope, Outcome, State, System
+from quorate.checker.semantics.domains import (
     MapDomain,
     OptionalDomain,
     RecordDomain,
@@ -16,7 +15,8 @@ from quorate.models.semantics.domains import (
     SetDomain,
     TupleDomain,
 )
-from quorate.models.semantics.network import NetworkFull
+from quorate.checker.semantics.network import NetworkFull
+from quorate.models.language import Map
 from quorate.traces import ASSUMED, Moment, Trace
 
 

@@ -7,8 +7,8 @@ from typing import Annotated
 
 import pytest
 
+from quorate.checker.semantics import Kind, Outcome, Step, System
 from quorate.models.language import Cluster, Process, Protocol, Range, Ref, action, cluster, require, volatile
-from quorate.models.semantics import Kind, Outcome, Step, System
 from quorate.traces.explanation.branches import BranchCoverage
 
 Number = Annotated[int, Range(0, 9)]

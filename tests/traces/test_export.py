@@ -16,8 +16,8 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
+from quorate.checker.semantics import Outcome
 from quorate.models.language import ModelError, Protocol
-from quorate.models.semantics import Outcome
 from quorate.traces import EXPORTERS, Trace, explained
 from quorate.traces.export.dot import quote
 from quorate.traces.export.fold import MAX_DRAWN_STEPS

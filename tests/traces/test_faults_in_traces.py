@@ -10,6 +10,7 @@ import pytest
 from jsonschema import Draft202012Validator
 
 from quorate.checker.core import state_graph
+from quorate.checker.semantics import Interruption, System
 from quorate.models.language import (
     Byzantine,
     Crash,
@@ -25,7 +26,6 @@ from quorate.models.language import (
     sync,
     volatile,
 )
-from quorate.models.semantics import Interruption, System
 from quorate.traces import (
     ASSUMED,
     Moment,

@@ -14,8 +14,8 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
+from quorate.checker.semantics import System
 from quorate.models.language import ModelError, Protocol
-from quorate.models.semantics import System
 from quorate.traces import Trace, TraceError, explained, read, read_header, write
 from quorate.traces.stored import document
 

@@ -10,8 +10,8 @@ from typing import Any
 import networkx as nx
 import pytest
 
+from quorate.checker.semantics import Kind, Outcome
 from quorate.models.language import Bag, Protocol
-from quorate.models.semantics import Kind, Outcome
 from quorate.traces import Moment, Trace, read
 from quorate.traces.explanation.message_flow import track_messages
 from quorate.traces.stored.files import write

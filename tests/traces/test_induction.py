@@ -14,12 +14,12 @@ from click.testing import CliRunner
 
 from quorate.checker.cli import main
 from quorate.checker.core import SelfCheckFailed, build_cti
+from quorate.checker.semantics import Envelope, Outcome, State, System
 from quorate.models.language import Cluster, Fifo, Map, ModelError, Protocol, cluster
 from quorate.models.language.networks import Network
 from quorate.models.paxos.paxos_sets import Accept, Acceptor, PaxosSets, Vote
 from quorate.models.paxos.paxos_sets import Value as Proposal
 from quorate.models.raft import Raft
-from quorate.models.semantics import Envelope, Outcome, State, System
 from quorate.traces import EXPORTERS, DoesNotReplay, Replay, Trace, TraceError, read, read_header, replay, verify, write
 
 from ..support.changed_toys import Humble, Watched

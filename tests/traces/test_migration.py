@@ -6,8 +6,8 @@ from dataclasses import replace
 
 import pytest
 
+from quorate.checker.semantics import System
 from quorate.models.language import Protocol
-from quorate.models.semantics import System
 from quorate.traces import open_recording, retrace, verify, write
 from quorate.traces.replaying.migration import count_differences
 

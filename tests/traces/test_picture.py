@@ -9,8 +9,8 @@ from xml.etree import ElementTree
 
 import pytest
 
+from quorate.checker.semantics import System
 from quorate.models.language import Protocol
-from quorate.models.semantics import System
 from quorate.traces import Reason, Trace, explained
 from quorate.traces.explanation.message_flow import track_messages
 from quorate.traces.export.canvas import wrap_lines

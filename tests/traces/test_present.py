@@ -1,6 +1,6 @@
 """Explanation of a step disabled by `present`."""
 
-from quorate.models.semantics import Kind, Outcome, Step, System
+from quorate.checker.semantics import Kind, Outcome, Step, System
 from quorate.traces.explanation.disabled import explain_disabled
 
 from ..zoo.optionals import Present

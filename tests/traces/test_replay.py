@@ -8,6 +8,7 @@ from typing import Annotated, Any
 
 import pytest
 
+from quorate.checker.semantics import System
 from quorate.models.language import (
     Bag,
     Cluster,
@@ -26,7 +27,6 @@ from quorate.models.language import (
     require,
     restart,
 )
-from quorate.models.semantics import System
 from quorate.traces import Replay, Replayed, TraceError, replay, verify, write
 
 from ..support.changed_toys import Humble, Watched

@@ -10,8 +10,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from quorate.models.language import Map, Ref
-from quorate.models.semantics.domains import (
+from quorate.checker.semantics.domains import (
     BoolDomain,
     Domain,
     EnumDomain,
@@ -26,6 +25,7 @@ from quorate.models.semantics.domains import (
     SymbolDomain,
     TupleDomain,
 )
+from quorate.models.language import Map, Ref
 from quorate.traces import TraceError
 from quorate.traces.stored.values import decode, encode
 

@@ -7,7 +7,7 @@ from dataclasses import replace
 
 import pytest
 
-from quorate.models.semantics import Step, System
+from quorate.checker.semantics import Step, System
 from quorate.traces import DoesNotReplay, Moment, Trace, verify
 
 from .toys import Election, Faulty, Queued, Ticks, TwoLeaders, find, walk

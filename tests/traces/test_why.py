@@ -6,6 +6,7 @@ from typing import Annotated, Any
 
 import pytest
 
+from quorate.checker.semantics import Outcome, PropertyEvaluator, State, System
 from quorate.models.language import (
     Cluster,
     Map,
@@ -22,7 +23,6 @@ from quorate.models.language import (
     receive,
     step_invariant,
 )
-from quorate.models.semantics import Outcome, PropertyEvaluator, State, System
 from quorate.traces import Reason, explain, explained
 
 from . import toys

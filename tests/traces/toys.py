@@ -7,6 +7,7 @@ from collections.abc import Callable
 from enum import Enum
 from typing import Annotated, Any
 
+from quorate.checker.semantics import Cut, Outcome, PropertyEvaluator, PropertyFailed, State, Step, StepFailed, System
 from quorate.models.language import (
     AtMost,
     Bag,
@@ -38,7 +39,6 @@ from quorate.models.language import (
 )
 from quorate.models.language.faults import Fault
 from quorate.models.language.networks import Network
-from quorate.models.semantics import Cut, Outcome, PropertyEvaluator, PropertyFailed, State, Step, StepFailed, System
 from quorate.traces import Moment, Trace
 from quorate.traces.moments import Kind
 

@@ -10,8 +10,8 @@ from quorate.checker import Answer, ModelFailed, bmc, prove
 from quorate.checker import check as check_by
 from quorate.checker.core import symmetry_of
 from quorate.checker.frontend import compile_model
+from quorate.checker.semantics import State, System
 from quorate.models.language import ModelError, Protocol, WeakFairness, eventually
-from quorate.models.semantics import State, System
 
 from ..codegen.lower.harness import check_lowering
 from ..symbolic.successors import EnginePair

@@ -11,10 +11,10 @@ import pytest
 
 from quorate.checker import Answer, Verdict, bmc, check, prove, simulate
 from quorate.checker.reporting import proof_text, result_json, text
+from quorate.checker.semantics import System
 from quorate.checker.strategies.exhaustive import Engine
 from quorate.logs import follow
 from quorate.models.language import Protocol, assume, ghost, history, invariant
-from quorate.models.semantics import System
 from quorate.traces import Replay, replay, write
 
 from ..language.errors import mentions, raises_code

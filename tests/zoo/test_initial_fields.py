@@ -8,6 +8,7 @@ import pytest
 
 from quorate.checker import check, prove
 from quorate.checker.frontend import compile_model
+from quorate.checker.semantics import System
 from quorate.logs import Begins, Looks, Receives, Takes
 from quorate.logs.validator import LogValidator
 from quorate.models.language import (
@@ -32,7 +33,6 @@ from quorate.models.language import (
     require,
     volatile,
 )
-from quorate.models.semantics import System
 from quorate.traces import Replay, replay, write
 
 from ..support.differences import summarise

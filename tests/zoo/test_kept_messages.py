@@ -5,9 +5,9 @@ from __future__ import annotations
 from quorate.checker import check
 from quorate.checker.core.results.growing_network import unbounded_network
 from quorate.checker.reduction.abstraction import concretise_trace
+from quorate.checker.semantics import Kind, System
 from quorate.models.language import Bag, Cluster, Network, cluster, receive
 from quorate.models.language.decorators import keeps_message
-from quorate.models.semantics import Kind, System
 from quorate.traces.explanation.message_flow import track_messages
 
 from ..language.errors import mentions

@@ -11,11 +11,11 @@ import pytest
 from quorate.checker import Limits, Verdict, check_for, shrink, simulate
 from quorate.checker import check as check_once
 from quorate.checker.core import TracePrefix
+from quorate.checker.semantics import Outcome, PropertyEvaluator, State, System
 from quorate.checker.strategies.problem import compile_problem
 from quorate.models.classic.die_hard import DieHard
 from quorate.models.language import Protocol
 from quorate.models.raft import Raft
-from quorate.models.semantics import Outcome, PropertyEvaluator, State, System
 from quorate.models.two_phase_commit import TwoPhaseCommit
 from quorate.traces import ASSUMED, Moment, Replay, Trace, TraceError, open_recording, replay, write
 

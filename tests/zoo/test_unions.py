@@ -12,8 +12,8 @@ from quorate.checker.engines.symbolic.formulas.unions import split_variants
 from quorate.checker.frontend import compile_model
 from quorate.checker.ir import parts
 from quorate.checker.reduction.network_reads import find_network_reads
+from quorate.checker.semantics import System
 from quorate.models.language import MessageSet, invariant
-from quorate.models.semantics import System
 from quorate.traces.display.encoded_values import format_encoded
 from quorate.traces.errors import TraceError
 from quorate.traces.export.itf import to_itf

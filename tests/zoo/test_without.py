@@ -8,9 +8,9 @@ import networkx as nx
 import pytest
 
 from quorate.checker import Verdict, simulate
+from quorate.checker.semantics import Outcome, State, System
 from quorate.models.classic.die_hard import DieHard
 from quorate.models.language import Protocol
-from quorate.models.semantics import Outcome, State, System
 from quorate.traces import Replay, replay, write
 
 from ..language.errors import raises_code

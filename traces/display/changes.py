@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import Any, NamedTuple, TypeGuard
 
-from ...models.semantics.timers.timing import TAG, declared_only
+from ...checker.semantics.timers.timing import TAG, declared_only
 from ..errors import Json
 from ..stored.encoded import EncodedDict, EncodedDictPairs, EncodedPairs, EncodedRecord, EncodedSet
 from .encoded_values import format_encoded

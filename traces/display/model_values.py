@@ -9,12 +9,12 @@ from enum import Enum
 from pathlib import Path
 from typing import Any
 
+from ...checker.semantics.domains.sparse_map import SparseMap
 from ...models.language import Cluster, Map, Process, Protocol, Ref, Sent, Symbol
 from ...models.language.origins import PACKAGE_ROOT
 from ...models.language.parameters import format_parameter_value
 from ...models.language.records import is_named_tuple, record_fields
 from ...models.language.timers import RunningTimer
-from ...models.semantics.domains.sparse_map import SparseMap
 
 
 def show(value: Any) -> str:

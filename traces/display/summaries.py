@@ -5,10 +5,10 @@ from __future__ import annotations
 import inspect
 import re
 
+from ...checker.semantics import System
+from ...checker.semantics.properties import properties
 from ...models.language.recovery import recovery_goals
 from ...models.language.temporal import temporal_docstrings
-from ...models.semantics import System
-from ...models.semantics.properties import properties
 
 
 def property_summaries(system: System) -> dict[str, str]:

@@ -5,10 +5,10 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 from typing import TYPE_CHECKING, Any
 
+from ...checker.semantics import State, System
 from ...models.language import Map, Protocol
 from ...models.language.excuses import ExcusingModel
 from ...models.language.refinement import refinements_of
-from ...models.semantics import State, System
 from ..display.model_values import format_keyword_call, order_values, show
 from ..moments import Moment
 

@@ -8,9 +8,9 @@ from contextlib import contextmanager
 from types import CodeType, FrameType, FunctionType, ModuleType
 from typing import Any, NamedTuple
 
+from ...checker.semantics import System
 from ...models.language import Protocol, sync
 from ...models.language.tracing import Tracing
-from ...models.semantics import System
 from ..display.model_values import format_source_path
 from .why.scope import Unexplained, find_function_node, load_source_text
 

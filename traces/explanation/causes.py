@@ -8,10 +8,10 @@ from dataclasses import dataclass, fields, replace
 from functools import partial
 from typing import Any
 
+from ...checker.semantics import Kind
+from ...checker.semantics.timers.timing import declared_only
 from ...models.language import present
 from ...models.language.excuses import ExcusingModel
-from ...models.semantics import Kind
-from ...models.semantics.timers.timing import declared_only
 from ..data import TraceData
 from ..display.declared_values import member_hint, show_declared
 from ..replaying.partial_replay import PartialReplayer, plan_steps

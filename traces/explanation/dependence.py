@@ -12,11 +12,11 @@ from contextlib import suppress
 from itertools import islice
 from typing import Any, NamedTuple
 
+from ...checker.semantics import Envelope, Outcome, PropertyFailed, State, Step, System
+from ...checker.semantics.domains import BoolDomain, Domain, EnumDomain, IntDomain
+from ...checker.semantics.state import Locals
+from ...checker.semantics.timers.timing import declared_only
 from ...models.language import MessageSet, Ref
-from ...models.semantics import Envelope, Outcome, PropertyFailed, State, Step, System
-from ...models.semantics.domains import BoolDomain, Domain, EnumDomain, IntDomain
-from ...models.semantics.state import Locals
-from ...models.semantics.timers.timing import declared_only
 from ..data import TraceData
 from ..replaying.violations import ExpectedViolation
 from .message_flow import track_messages

@@ -6,14 +6,14 @@ from collections.abc import Callable
 from contextlib import suppress
 from typing import Any
 
+from ...checker.semantics import Envelope, Kind, State, Step, StepFailed, System
+from ...checker.semantics.faults import FaultEffect
+from ...checker.semantics.interruptions import unsent_choices
+from ...checker.semantics.node_faults import fault_of
+from ...checker.semantics.state import Locals
+from ...checker.semantics.timers.timing import ASSUMPTION
 from ...models.language import LostDisk, RestoredDisk
 from ...models.language.decorators import Disabled
-from ...models.semantics import Envelope, Kind, State, Step, StepFailed, System
-from ...models.semantics.faults import FaultEffect
-from ...models.semantics.interruptions import unsent_choices
-from ...models.semantics.node_faults import fault_of
-from ...models.semantics.state import Locals
-from ...models.semantics.timers.timing import ASSUMPTION
 from ..display.encoded_values import format_envelope
 from ..display.model_values import pluralise
 from ..replaying.matching import StaleStep, StepDisabled

@@ -6,8 +6,8 @@ from collections import Counter
 from collections.abc import Iterable
 from dataclasses import dataclass, field
 
+from ...checker.semantics import Envelope, Kind, State, System
 from ...models.language import Fifo
-from ...models.semantics import Envelope, Kind, State, System
 from ..moments import Evidence, Execution, Moment
 from ..stored.states import sort_envelopes
 

@@ -11,17 +11,17 @@ from dataclasses import replace
 from functools import partial
 from typing import Any, NamedTuple
 
+from ...checker.semantics import Kind, Outcome, Step, System
+from ...checker.semantics.recovery import Stuck
+from ...checker.semantics.recovery.stall import Stall
+from ...checker.semantics.recovery.system import Move, Node, Point, RecoverySystem
+from ...checker.semantics.timers.timing import is_generated_file
 from ...models.language import heard
 from ...models.language.decorators import Disabled
 from ...models.language.excuses import ExcusingModel
 from ...models.language.fields import ParameterDescriptor
 from ...models.language.hints import signature_of
 from ...models.language.origins import Origin, origin_of_file
-from ...models.semantics import Kind, Outcome, Step, System
-from ...models.semantics.recovery import Stuck
-from ...models.semantics.recovery.stall import Stall
-from ...models.semantics.recovery.system import Move, Node, Point, RecoverySystem
-from ...models.semantics.timers.timing import is_generated_file
 from ..display.model_values import show
 from ..moments import Reason, StallPart
 from .why import StopSite, explain_guard

@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from typing import Any, NamedTuple
 
-from ...models.semantics import System
-from ...models.semantics.client_history import HistoryReader, has_client_history
+from ...checker.semantics import System
+from ...checker.semantics.client_history import HistoryReader, has_client_history
 from ..display.model_values import show
 from ..moments import Moment
 

@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
+from ...checker.semantics import Step, System
 from ...models.language.phases import Phase, phase_of
-from ...models.semantics import Step, System
 from ..moments import Execution
 from ..stored.steps import FAULT_KINDS
 from .message_flow import track_messages

@@ -8,11 +8,11 @@ from collections.abc import Iterable
 from types import CodeType
 from typing import Any
 
+from ...checker.semantics import State, System
 from ...models.language import ModelError
 from ...models.language.errors import suggest_names
 from ...models.language.never import parse_user_expression
 from ...models.language.protocol import model_globals
-from ...models.semantics import State, System
 from ..display.model_values import printable, show
 
 OPTION = "--watch"

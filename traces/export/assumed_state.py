@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import Any, NamedTuple
 
-from ...models.semantics import State, System
-from ...models.semantics.timers.timing import declared_only
+from ...checker.semantics import State, System
+from ...checker.semantics.timers.timing import declared_only
 from ..data import TraceData
 from ..display.encoded_values import format_encoded, format_envelope, list_fault_entries
 from ..errors import Json

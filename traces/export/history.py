@@ -10,8 +10,8 @@ import json
 from collections.abc import Iterator
 from typing import Any
 
+from ...checker.semantics.client_history import HistoryReader, has_client_history
 from ...models.language import ModelError
-from ...models.semantics.client_history import HistoryReader, has_client_history
 from ..data import TraceData
 
 Event = dict[str, Any]

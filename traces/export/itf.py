@@ -13,9 +13,8 @@ from collections.abc import Container, Iterable
 from functools import singledispatch
 from typing import Any, assert_never
 
-from ...models.language import Bag, Byzantine, Crash, Fifo, LostDisk, Partition, Ref, RestoredDisk
-from ...models.semantics import Envelope, Kind, State, Step, System
-from ...models.semantics.domains import (
+from ...checker.semantics import Envelope, Kind, State, Step, System
+from ...checker.semantics.domains import (
     BoolDomain,
     DictDomain,
     Domain,
@@ -30,7 +29,8 @@ from ...models.semantics.domains import (
     TupleDomain,
     UnionDomain,
 )
-from ...models.semantics.timers.timing import declared_only
+from ...checker.semantics.timers.timing import declared_only
+from ...models.language import Bag, Byzantine, Crash, Fifo, LostDisk, Partition, Ref, RestoredDisk
 from ..data import TraceData
 from ..display.encoded_values import format_assumed
 from ..errors import Json

@@ -6,8 +6,8 @@ import json
 from collections.abc import Iterator
 from typing import Any
 
+from ...checker.semantics.timers.timing import declared_only
 from ...models.language import ModelError
-from ...models.semantics.timers.timing import declared_only
 from ..data import TraceData
 from ..display.encoded_values import format_encoded_step
 from ..explanation.message_flow import TrackedMessage, track_messages

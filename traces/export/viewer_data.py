@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from ...models.semantics.timers.timing import declared_only
+from ...checker.semantics.timers.timing import declared_only
 from ..data import TraceData
 from ..display.encoded_values import format_encoded, format_envelope, list_fault_entries
 from ..display.model_values import format_bounds

@@ -17,9 +17,9 @@ from dataclasses import replace
 from itertools import count
 from typing import Any, NamedTuple
 
-from ...models.semantics import Cut, Kind, Outcome, PropertyFailed, State, Step, StepFailed, System
-from ...models.semantics.timers.running import running_timers
-from ...models.semantics.timers.timing import EXPIRY_PREFIX
+from ...checker.semantics import Cut, Kind, Outcome, PropertyFailed, State, Step, StepFailed, System
+from ...checker.semantics.timers.running import running_timers
+from ...checker.semantics.timers.timing import EXPIRY_PREFIX
 from ..data import encode_moment
 from ..errors import TraceError
 from ..moments import Moment

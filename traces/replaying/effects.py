@@ -6,8 +6,8 @@ import re
 from collections.abc import Mapping, Sequence
 from typing import Any
 
-from ...models.semantics import Kind, State, System
-from ...models.semantics.timers.timing import declared_only
+from ...checker.semantics import Kind, State, System
+from ...checker.semantics.timers.timing import declared_only
 from ..moments import Moment
 from ..stored.states import encode_sent, encode_state
 from .similarity import agree

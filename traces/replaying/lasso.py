@@ -8,11 +8,11 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
 
+from ...checker.semantics import Kind, Outcome, State, Step, System
+from ...checker.semantics.temporal import Atom, Condition, Formula, TemporalSpecification
 from ...models.language import ModelError
 from ...models.language.errors import place_of, suggest_names
 from ...models.language.temporal import Operator
-from ...models.semantics import Kind, Outcome, State, Step, System
-from ...models.semantics.temporal import Atom, Condition, Formula, TemporalSpecification
 from ..data import TraceData
 from ..display.encoded_values import format_encoded_step
 from ..display.model_values import format_source_path, show

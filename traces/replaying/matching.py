@@ -5,10 +5,10 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 from typing import Any
 
+from ...checker.semantics import Envelope, Kind, Outcome, State, Step, System
+from ...checker.semantics.domains import NamedDomain
+from ...checker.semantics.steps import Interruption
 from ...models.language import Byzantine, Crash, Ref
-from ...models.semantics import Envelope, Kind, Outcome, State, Step, System
-from ...models.semantics.domains import NamedDomain
-from ...models.semantics.steps import Interruption
 from ..display.encoded_values import (
     format_encoded,
     format_encoded_call,

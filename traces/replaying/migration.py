@@ -10,9 +10,9 @@ from difflib import SequenceMatcher
 from itertools import zip_longest
 from typing import Any, NamedTuple
 
-from ...models.semantics import Outcome, PropertyFailed, State, StepFailed, System
-from ...models.semantics.properties import properties
-from ...models.semantics.recovery import RecoveryScope
+from ...checker.semantics import Outcome, PropertyFailed, State, StepFailed, System
+from ...checker.semantics.properties import properties
+from ...checker.semantics.recovery import RecoveryScope
 from ..data import encode_moment
 from ..errors import Json
 from ..moments import ASSUMED, Moment

@@ -10,7 +10,7 @@ from collections.abc import Iterable, Iterator
 from dataclasses import replace
 from typing import NamedTuple
 
-from ...models.semantics.steps import Interruption
+from ...checker.semantics.steps import Interruption
 from ..stored.files import Recording
 
 MAX_PLACEMENTS = 200

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from collections import Counter
 
+from ...checker.semantics import Envelope, Kind
 from ...models.language import Bag, Fifo
-from ...models.semantics import Envelope, Kind
 from ..display.model_values import pluralise
 from ..explanation.message_flow import track_messages
 from ..trace import Trace

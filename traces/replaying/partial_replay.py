@@ -10,11 +10,11 @@ from collections.abc import Container, Iterable, Iterator, Sequence
 from dataclasses import replace
 from typing import Any, NamedTuple
 
+from ...checker.semantics import Envelope, Kind, Outcome, PropertyFailed, State, Step, StepFailed, System
+from ...checker.semantics.domains import Renaming
+from ...checker.semantics.recovery import Undecided
+from ...checker.semantics.state import Locals
 from ...models.language import Ref
-from ...models.semantics import Envelope, Kind, Outcome, PropertyFailed, State, Step, StepFailed, System
-from ...models.semantics.domains import Renaming
-from ...models.semantics.recovery import Undecided
-from ...models.semantics.state import Locals
 from ..data import TraceData
 from ..moments import Moment
 from ..stored.steps import MESSAGE_KINDS, get_step_parameters, list_step_methods, make_message_step

@@ -7,15 +7,15 @@ from dataclasses import replace
 from functools import lru_cache
 from importlib import import_module
 
+from ...checker.semantics import Property, State, System
+from ...checker.semantics.node_recovery import Silence
+from ...checker.semantics.recovery import RecoveryChecker, RecoveryScope, Stuck
+from ...checker.semantics.recovery.stall import Stall, find_stall
+from ...checker.semantics.recovery.stuck import Certainty
+from ...checker.semantics.timers.timing import declared_only
 from ...models.language import ModelError
 from ...models.language.errors import suggest_names
 from ...models.language.recovery import recovery_goals
-from ...models.semantics import Property, State, System
-from ...models.semantics.node_recovery import Silence
-from ...models.semantics.recovery import RecoveryChecker, RecoveryScope, Stuck
-from ...models.semantics.recovery.stall import Stall, find_stall
-from ...models.semantics.recovery.stuck import Certainty
-from ...models.semantics.timers.timing import declared_only
 from ..display.encoded_values import format_encoded, format_encoded_step
 from ..explanation.obstacles import list_obstacles
 from ..explanation.why import explain

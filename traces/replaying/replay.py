@@ -8,14 +8,14 @@ from functools import partial
 from itertools import islice
 from typing import Any
 
+from ...checker.semantics import Cut, Outcome, PropertyFailed, State, Step, StepFailed, System
+from ...checker.semantics.node_recovery import RECOVERY
+from ...checker.semantics.properties import properties
+from ...checker.semantics.recovery import RecoveryBounds, RecoveryScope, Undecided
 from ...models.language import ModelError
 from ...models.language.memo import unchanging_models
 from ...models.language.recovery import recovery_goals
 from ...models.language.temporal import temporal_declarations
-from ...models.semantics import Cut, Outcome, PropertyFailed, State, Step, StepFailed, System
-from ...models.semantics.node_recovery import RECOVERY
-from ...models.semantics.properties import properties
-from ...models.semantics.recovery import RecoveryBounds, RecoveryScope, Undecided
 from ..display.encoded_values import format_encoded_step
 from ..errors import Json, TraceError
 from ..explanation.disabled import describe_step_failure, explain_disabled

@@ -6,7 +6,7 @@ from collections.abc import Iterable, Iterator
 from difflib import SequenceMatcher
 from typing import Any
 
-from ...models.semantics.timers.timing import declared_only
+from ...checker.semantics.timers.timing import declared_only
 from ..display.encoded_values import format_encoded
 from ..display.model_values import printable
 from ..errors import Json

@@ -6,8 +6,8 @@ from collections.abc import Mapping
 from dataclasses import replace
 from typing import Any
 
+from ...checker.semantics import System
 from ...models.language.fields import StorageClass
-from ...models.semantics import System
 from ..stored.files import Recording
 from ..stored.states import encode_state
 from .lasso import Lasso

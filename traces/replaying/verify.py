@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Callable
 
-from ...models.semantics import Cut, Kind, Outcome, Property, PropertyFailed, State, StepFailed, System, Tried
-from ...models.semantics.steps import Step
+from ...checker.semantics import Cut, Kind, Outcome, Property, PropertyFailed, State, StepFailed, System, Tried
+from ...checker.semantics.steps import Step
 from ..data import TraceData
 from ..display.model_values import show
 from ..moments import Moment

@@ -5,13 +5,13 @@ from __future__ import annotations
 from collections.abc import Iterable
 from dataclasses import replace
 
+from ...checker.semantics import Property, PropertyEvaluator, PropertyFailed, State, Step, StepFailed, System, View
+from ...checker.semantics.evaluator import violated_properties
+from ...checker.semantics.properties import properties
+from ...checker.semantics.recovery import UNRESTRICTED, RecoveryScope
+from ...checker.semantics.temporal import TemporalSpecification
 from ...models.language import ModelError
 from ...models.language.errors import suggest_names
-from ...models.semantics import Property, PropertyEvaluator, PropertyFailed, State, Step, StepFailed, System, View
-from ...models.semantics.evaluator import violated_properties
-from ...models.semantics.properties import properties
-from ...models.semantics.recovery import UNRESTRICTED, RecoveryScope
-from ...models.semantics.temporal import TemporalSpecification
 from ..data import TraceData
 from ..explanation.why import explain, explain_failure
 from ..explanation.why.refinement import explain_refinement, make_reason

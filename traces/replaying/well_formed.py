@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import Any
 
-from ...models.semantics import Domain, Envelope, OutOfDomainError, State, System
+from ...checker.semantics import Domain, Envelope, OutOfDomainError, State, System
 from ..display.model_values import show
 from ..errors import TraceError
 from ..stored.states import decode_state, encode_state, get_process_fields

@@ -5,9 +5,9 @@ from __future__ import annotations
 from dataclasses import replace
 from typing import Any
 
+from ...checker.semantics import PropertyFailed, System
+from ...checker.semantics.recovery import RecoveryScope
 from ...models.language import ModelError
-from ...models.semantics import PropertyFailed, System
-from ...models.semantics.recovery import RecoveryScope
 from ..errors import TraceError, join_pointer
 from ..moments import Moment
 from ..replaying.violations import explained

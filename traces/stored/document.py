@@ -10,7 +10,7 @@ from itertools import islice
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, NoReturn, cast
 
-from ...models.semantics.json_input import describe_json_error, ends_early, parse_number
+from ...checker.semantics.json_input import describe_json_error, ends_early, parse_number
 from .. import schema as schemas
 from ..errors import Json, TraceError, abbreviate_json, join_pointer
 from .inputs import MAX_NESTING, decode_text, walk

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from ...models.semantics import Kind, State, Step, System
+from ...checker.semantics import Kind, State, Step, System
 from ..display.changes import diff_fields
 from ..display.model_values import format_source_path, show
 from ..errors import Json

@@ -10,9 +10,9 @@ from enum import Enum
 from pathlib import Path
 from typing import Any
 
+from ...checker.semantics import System
 from ...models.language import Protocol
 from ...models.language.never import NEVER_PREFIX
-from ...models.semantics import System
 from ..data import StoredDefinition, TraceData
 from ..display.model_values import printable
 from ..errors import Json, TraceError, join_pointer, make_mismatch_error

@@ -6,15 +6,15 @@ from collections import Counter
 from collections.abc import Iterable
 from typing import Any, assert_never
 
+from ...checker.semantics import Envelope, State, System
+from ...checker.semantics.domains import IdentityDomain, IntDomain, NamedDomain, RecordDomain, SetDomain
+from ...checker.semantics.network import NetworkFull, StandIn
+from ...checker.semantics.opaque import OpaqueDomain
+from ...checker.semantics.timers.running import running_timers
+from ...checker.semantics.timers.timing import declared_only
 from ...models.language import Bag, Byzantine, Crash, Fifo, MessageSet, Partition, Ref
 from ...models.language.external import Opaque, Packet
 from ...models.language.faults import Fault
-from ...models.semantics import Envelope, State, System
-from ...models.semantics.domains import IdentityDomain, IntDomain, NamedDomain, RecordDomain, SetDomain
-from ...models.semantics.network import NetworkFull, StandIn
-from ...models.semantics.opaque import OpaqueDomain
-from ...models.semantics.timers.running import running_timers
-from ...models.semantics.timers.timing import declared_only
 from ..errors import Json, TraceError, as_array, as_object, join_pointer, make_mismatch_error
 from .values import decode, decode_fields, encode, encode_fields, require_names
 

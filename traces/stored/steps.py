@@ -5,11 +5,11 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
+from ...checker.semantics import Envelope, Kind, Step, System
+from ...checker.semantics.domains import IdentityDomain, NamedDomain, SetDomain
+from ...checker.semantics.shape import MethodShape
+from ...checker.semantics.steps import Interruption
 from ...models.language import Byzantine, Crash, LostDisk, Ref, RestoredDisk
-from ...models.semantics import Envelope, Kind, Step, System
-from ...models.semantics.domains import IdentityDomain, NamedDomain, SetDomain
-from ...models.semantics.shape import MethodShape
-from ...models.semantics.steps import Interruption
 from ..errors import Json, TraceError, as_object, join_pointer, make_mismatch_error
 from .states import decode_envelope, encode_envelope
 from .values import decode, decode_fields, encode, encode_fields

@@ -10,11 +10,7 @@ from collections.abc import Callable, Iterable
 from functools import singledispatch
 from typing import Any
 
-from ...models.language import Map
-from ...models.language.aliases import field_name
-from ...models.language.external import Opaque
-from ...models.language.timers import RunningTimer
-from ...models.semantics.domains import (
+from ...checker.semantics.domains import (
     BoolDomain,
     DictDomain,
     Domain,
@@ -32,7 +28,11 @@ from ...models.semantics.domains import (
     TupleDomain,
     UnionDomain,
 )
-from ...models.semantics.opaque import HistoryDomain, OpaqueDomain
+from ...checker.semantics.opaque import HistoryDomain, OpaqueDomain
+from ...models.language import Map
+from ...models.language.aliases import field_name
+from ...models.language.external import Opaque
+from ...models.language.timers import RunningTimer
 from ..errors import Json, TraceError, as_array, as_object, join_pointer, make_mismatch_error
 from .encoded import EncodedDict, EncodedDictPairs, EncodedPairs, EncodedRecord, EncodedSet, EncodedTuple
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ...models.semantics.timers.running import running_timers
+from ...checker.semantics.timers.running import running_timers
 from ..replaying.partial_replay import PartialReplayer
 from ..trace import Trace
 from .real_clocks import NO_CLOCK

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ...models.semantics import Kind, Outcome, State, Step, System
+from ...checker.semantics import Kind, Outcome, State, Step, System
 from ..data import TraceData
 from ..display.encoded_values import format_encoded_step
 from ..stored.steps import encode_step

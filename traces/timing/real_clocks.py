@@ -12,11 +12,11 @@ from fractions import Fraction
 from functools import cached_property
 from typing import Any
 
+from ...checker.semantics import Property, PropertyFailed, State, System, View
+from ...checker.semantics.properties import evaluate_predicate, properties
+from ...checker.semantics.timers.running import Running, running_timers, without_timers
+from ...checker.semantics.timers.runtime import FieldTimer
 from ...models.language import Ref
-from ...models.semantics import Property, PropertyFailed, State, System, View
-from ...models.semantics.properties import evaluate_predicate, properties
-from ...models.semantics.timers.running import Running, running_timers, without_timers
-from ...models.semantics.timers.runtime import FieldTimer
 from ..moments import Moment
 from .times import Constraint, drift_rate, list_constraints
 

@@ -7,10 +7,10 @@ from decimal import Decimal
 from itertools import pairwise
 from typing import Any, NamedTuple
 
+from ...checker.semantics import System
+from ...checker.semantics.timers.running import running_timers
 from ...models.language import Ref
 from ...models.language.arithmetic import evaluate_bound
-from ...models.semantics import System
-from ...models.semantics.timers.running import running_timers
 from ..moments import Moment
 
 NO_TIMES = "no real times fit the durations of the timers"

@@ -19,8 +19,8 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, fields
 from typing import Any, Protocol
 
-from ....models.semantics import State, System
 from ...core.stored_state import FieldPosition, StateReader
+from ...semantics import State, System
 from ..dialect.intrinsics import Word, Words
 from .interned_steps import Isolation
 

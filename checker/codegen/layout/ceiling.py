@@ -8,13 +8,13 @@ from collections.abc import Iterable, Iterator, Mapping
 from ....models.language import ModelError, Protocol
 from ....models.language.arithmetic import evaluate_bound, names_in
 from ....models.language.faults import forging_faults
-from ....models.semantics import Kind, Step, System
-from ....models.semantics.choices import choices
-from ....models.semantics.domains import Domain
-from ....models.semantics.draws import select_draws
-from ....models.semantics.resolve import Resolver
-from ....models.semantics.shape import MethodShape, Shape, parameters_of
 from ...core import Ceiling
+from ...semantics import Kind, Step, System
+from ...semantics.choices import choices
+from ...semantics.domains import Domain
+from ...semantics.draws import select_draws
+from ...semantics.resolve import Resolver
+from ...semantics.shape import MethodShape, Shape, parameters_of
 
 MAX_CHOICES = 512
 """Number of argument tuples of all actions up to which a ceiling is always accepted."""

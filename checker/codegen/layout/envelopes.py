@@ -21,10 +21,10 @@ from operator import attrgetter
 
 from ....models.language import MessageSet
 from ....models.language.faults import forging_faults
-from ....models.semantics import Envelope, System
-from ....models.semantics.domains import RecordDomain
 from ...ir.instance import Instance
 from ...ir.routes import find_routes
+from ...semantics import Envelope, System
+from ...semantics.domains import RecordDomain
 from .broadcasts import broadcast_classes
 from .domains import RepCache
 from .limits import check_size_limits

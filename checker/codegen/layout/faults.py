@@ -8,7 +8,7 @@ from typing import Any, assert_never
 
 from ....models.language import Byzantine, Crash, LostDisk, Partition, Ref, RestoredDisk
 from ....models.language.faults import Fault
-from ....models.semantics import System
+from ...semantics import System
 from .bitsets import iter_set_bits
 from .errors import NoLayout
 from .reps import CELL_BITS, CellRange

@@ -11,7 +11,7 @@ from itertools import groupby
 from typing import Any
 
 from ....models.language import Bag, Fifo, MessageSet
-from ....models.semantics import Envelope, System
+from ...semantics import Envelope, System
 from .bitsets import bit_cells, bit_ranges, iter_set_bits, make_bit_set
 from .envelopes import EnvelopeCodec
 from .errors import NoLayout

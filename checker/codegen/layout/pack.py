@@ -6,7 +6,7 @@ from collections.abc import Collection, Iterator, Sequence
 from dataclasses import dataclass, replace
 from typing import Any
 
-from ....models.semantics import State
+from ...semantics import State
 from .errors import NoLayout
 from .reps import CellRange
 from .state import StateLayout

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Hashable, Iterable, Sequence
 
-from ....models.semantics import Envelope, State
 from ...core.stored_state import FieldPosition, StateReader
+from ...semantics import Envelope, State
 from .network import BitStore, FifoLayout, SlotStore
 from .pack import WORD_BITS, Packing
 from .reps import CELL_BITS

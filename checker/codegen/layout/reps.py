@@ -14,7 +14,7 @@ from typing import Any, Literal
 
 from ....models.language import Map
 from ....models.language.enums import enum_members
-from ....models.semantics.domains import Domain, SparseMap, present_entries
+from ...semantics.domains import Domain, SparseMap, present_entries
 
 CELL_BITS = 63
 """Bits of a bit set per cell. The sign bit is unused."""

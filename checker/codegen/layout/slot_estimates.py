@@ -11,9 +11,9 @@ from itertools import islice
 from random import Random
 
 from ....models.language import ModelError
-from ....models.semantics import Outcome, PropertyFailed, State, StepFailed, System
-from ....models.semantics.walks import advance, list_steps, shuffle_steps, swarm_weights
 from ... import ir
+from ...semantics import Outcome, PropertyFailed, State, StepFailed, System
+from ...semantics.walks import advance, list_steps, shuffle_steps, swarm_weights
 from .ceiling import CeilingSystem
 from .room import slots_for
 from .slots import SlotOverflow

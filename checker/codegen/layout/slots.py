@@ -7,7 +7,7 @@ from dataclasses import dataclass, field
 from functools import cached_property, lru_cache
 from typing import Any
 
-from ....models.semantics.domains import Domain, SparseMap, present_entries
+from ...semantics.domains import Domain, SparseMap, present_entries
 from .member_codes import MemberCode, code_of
 from .reps import CellRange, Rep
 

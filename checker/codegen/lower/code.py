@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Callable, Collection, Iterable
 from dataclasses import replace
 
-from ....models.semantics import PropertyEvaluator, System
 from ... import ir
 from ...core import Reduction, Symmetry
+from ...semantics import PropertyEvaluator, System
 from ..interfaces.packed_steps import SAMPLES, hash_keys
 from ..layout.pack import Packing
 from ..layout.state import StateLayout

@@ -7,9 +7,9 @@ from functools import partial
 from itertools import groupby
 from typing import Any
 
-from ....models.semantics.domains import NamedDomain
 from ... import ir
 from ...core.reduction.local_moves import FaultMove, fault_moves, interrupts
+from ...semantics.domains import NamedDomain
 from ..interfaces import table_steps
 from ..layout.faults import CrashLayout
 from .kernel.cells import Cell, call, eq, sub

@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterable
 from dataclasses import dataclass
 
-from ....models.semantics import State
 from ...core.stored_state import FieldPosition
+from ...semantics import State
 from ..interfaces.packed_steps import PortableCode
 from ..layout.pack import Packing
 from ..layout.reader import PackedReader

@@ -5,8 +5,8 @@ from __future__ import annotations
 import itertools
 from collections.abc import Iterator, Sequence
 
-from ....models.semantics.shape import parameters_of
-from ....models.semantics.temporal import Atom
+from ...semantics.shape import parameters_of
+from ...semantics.temporal import Atom
 from .kernel.cells import sub
 from .kernel.context import Context
 from .kernel.values import Flat, StatePointer, bool_cell

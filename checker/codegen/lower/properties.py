@@ -9,9 +9,9 @@ from collections.abc import Iterator, Sequence, Set
 from contextlib import suppress
 from dataclasses import dataclass
 
-from ....models.semantics import PropertyEvaluator
 from ... import ir
 from ...ir.actors import find_actors
+from ...semantics import PropertyEvaluator
 from ..interfaces.packed_steps import (
     ERROR,
     MAX_INVARIANTS,

@@ -10,10 +10,10 @@ from functools import partial
 from typing import NamedTuple
 
 from ....models.language.records import is_signed
-from ....models.semantics import System
-from ....models.semantics.shape import MethodShape
 from ... import ir
 from ...ir.features import heard_class
+from ...semantics import System
+from ...semantics.shape import MethodShape
 from ..interfaces import recovery_steps as note
 from ..interfaces.packed_steps import MAX_SENT
 from ..interfaces.recovery_steps import RecoveryCode

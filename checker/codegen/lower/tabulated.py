@@ -19,11 +19,11 @@ from collections.abc import Iterator
 from dataclasses import replace
 from typing import assert_never
 
-from ....models.semantics import PropertyEvaluator
 from ... import ir
 from ...core import Symmetry
 from ...ir.callgraph import fields_read, walk_reachable
 from ...ir.features import constant_invariants
+from ...semantics import PropertyEvaluator
 from ..interfaces.packed_steps import (
     AFTER_CRASH,
     AFTER_STUTTER,

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ....models.semantics import Outcome, PropertyEvaluator, PropertyFailed, State, Step, StepFailed, System
-from ....models.semantics.evaluator import violated_properties
+from ...semantics import Outcome, PropertyEvaluator, PropertyFailed, State, Step, StepFailed, System
+from ...semantics.evaluator import violated_properties
 from ..failures import SelfCheckFailed
 from ..options import Problem
 from .finding import Finding, failed_step

@@ -8,9 +8,9 @@ from dataclasses import dataclass, replace
 from typing import Literal
 
 from ....models.language import Place
-from ....models.semantics import State, StepFailed
 from ....traces import Trace
 from ....traces.replaying.violations import reproduce_exception
+from ...semantics import State, StepFailed
 from ..source_files import raising_line
 
 FindingKind = Literal["invariant", "step invariant", "assertion", "deadlock", "error", "stuck", "temporal", "run"]

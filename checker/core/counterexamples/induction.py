@@ -5,9 +5,9 @@ from __future__ import annotations
 import itertools
 from collections.abc import Iterator, Sequence
 
-from ....models.semantics import Outcome, PropertyFailed, State, Step, StepFailed, System
 from ....traces import ASSUMED, Moment, Trace
 from ....traces.replaying.violations import ExpectedViolation, find_property
+from ...semantics import Outcome, PropertyFailed, State, Step, StepFailed, System
 from ..failures import SelfCheckFailed
 from .finding import FindingKind, failed_step
 from .reconstruction import verify_and_explain

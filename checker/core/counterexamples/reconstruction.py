@@ -7,10 +7,10 @@ from dataclasses import replace
 
 from ....models.language import Crash, ModelError
 from ....models.language.excuses import describe_internal_error
-from ....models.semantics import Outcome, State, Step, StepFailed, System, Tried
 from ....traces import DoesNotReplay, Moment, Trace, explained, verify
 from ....traces.moments import Reason
 from ...runtime.stop import LimitExceeded
+from ...semantics import Outcome, State, Step, StepFailed, System, Tried
 from ..failures import SelfCheckFailed
 from ..options import Problem
 from ..reduction.send_only import saturating_steps, without_idle_sends

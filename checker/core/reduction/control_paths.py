@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
-from ....models.semantics import Outcome, State
+from ...semantics import Outcome, State
 from ..failures import SelfCheckFailed
 from ..limits import charge_state
 from ..options import Problem

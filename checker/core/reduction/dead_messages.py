@@ -17,8 +17,8 @@ from functools import cached_property
 from typing import Any, NamedTuple, Protocol
 
 from ....models.language import Ref
-from ....models.semantics import Cut, Envelope, Kind, Outcome, PropertyEvaluator, State, Step, System, Tried
-from ....models.semantics.state import Locals
+from ...semantics import Cut, Envelope, Kind, Outcome, PropertyEvaluator, State, Step, System, Tried
+from ...semantics.state import Locals
 from ..failures import SelfCheckFailed
 
 STUTTER = Step(Kind.RECEIVE, "")

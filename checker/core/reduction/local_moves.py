@@ -10,12 +10,12 @@ from typing import Any, NamedTuple
 from ....models.language import Ref
 from ....models.language.process import Hear, Where
 from ....models.language.records import is_signed
-from ....models.semantics import Envelope, Step, System
-from ....models.semantics.faults import ByzantineSemantics, FaultEffect
-from ....models.semantics.inbox import Guarded, Inbox, Question, Senders
-from ....models.semantics.local_transitions import Done, Effect
-from ....models.semantics.shape import Shape
-from ....models.semantics.state import Locals
+from ...semantics import Envelope, Step, System
+from ...semantics.faults import ByzantineSemantics, FaultEffect
+from ...semantics.inbox import Guarded, Inbox, Question, Senders
+from ...semantics.local_transitions import Done, Effect
+from ...semantics.shape import Shape
+from ...semantics.state import Locals
 
 
 class FaultMove(NamedTuple):

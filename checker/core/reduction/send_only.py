@@ -6,9 +6,9 @@ from collections.abc import Collection
 from dataclasses import replace
 from itertools import pairwise
 
-from ....models.semantics import Kind, Outcome, State, Step, System
 from ....traces import Moment, Trace
 from ....traces.replaying.violations import ExpectedViolation
+from ...semantics import Kind, Outcome, State, Step, System
 from .dead_messages import is_eager
 
 

@@ -8,8 +8,8 @@ from enum import Enum
 from typing import Any, Final, Literal, NamedTuple, get_args
 
 from ....models.language import Protocol
-from ....models.semantics import State
 from ....traces.display.model_values import format_bounds
+from ...semantics import State
 
 Parameters = Mapping[str, Any]
 """A value for each parameter of a protocol, and the size of each cluster."""

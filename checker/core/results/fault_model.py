@@ -10,8 +10,8 @@ from ....models.language.decorators import MethodRole, methods_with_role
 from ....models.language.faults import Fault, budget_of, counted_faults
 from ....models.language.recovery import with_callees
 from ....models.language.sources import nested_code
-from ....models.semantics import Kind, System
-from ....models.semantics.shape import ProcessShape
+from ...semantics import Kind, System
+from ...semantics.shape import ProcessShape
 from .coverage import ANY, Parameters
 
 

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from ....models.language import Bag, Fifo
-from ....models.semantics import Outcome, State, Step, System
+from ...semantics import Outcome, State, Step, System
 
 REPETITIONS = 32
 """A constraint that allows this many copies of a message is assumed not to bound the network."""

@@ -11,12 +11,12 @@ from typing import Any, Protocol
 from ....models import language
 from ....models.language import Crash, Fifo, LostDisk, RestoredDisk
 from ....models.language.diagnostics import Code, Diagnostic
-from ....models.semantics import System
-from ....models.semantics.network import StandIn
-from ....models.semantics.timers.timing import describe_assumption
 from ....traces import Trace
 from ...runtime.pulse import finding_trace
 from ...runtime.stop import LimitExceeded, Stop, StopReason, despite_stop
+from ...semantics import System
+from ...semantics.network import StandIn
+from ...semantics.timers.timing import describe_assumption
 from ..counterexamples.finding import Finding
 from ..counterexamples.reconstruction import reconstruct_trace
 from ..failures import ModelFailed

@@ -8,8 +8,8 @@ from contextlib import suppress
 from ....models.language import Crash, ModelError, Place
 from ....models.language.diagnostics import Code, Diagnostic
 from ....models.language.faults import byzantine_parameters
-from ....models.semantics import Cut, Outcome, State, System
-from ....models.semantics.steps import INTERRUPTED
+from ...semantics import Cut, Outcome, State, System
+from ...semantics.steps import INTERRUPTED
 from ..options import Problem
 from ..statistics import Statistics
 

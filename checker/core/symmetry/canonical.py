@@ -16,7 +16,7 @@ from collections import Counter
 from collections.abc import Callable, Iterable, Iterator
 from functools import lru_cache
 
-from ....models.semantics import Cut, Property, PropertyEvaluator, PropertyFailed, State, StepFailed, System
+from ...semantics import Cut, Property, PropertyEvaluator, PropertyFailed, State, StepFailed, System
 from ..failures import NotSymmetric
 from .orbits import MAX_PERMUTATIONS, orbits_of, symbols_of
 from .permutations import ImageOrder, StatePermutation

@@ -13,9 +13,9 @@ from functools import cached_property
 from typing import Any
 
 from ....models.language import Ref, Symbol
-from ....models.semantics import State, System
-from ....models.semantics import domains as d
-from ....models.semantics.state import Locals
+from ...semantics import State, System
+from ...semantics import domains as d
+from ...semantics.state import Locals
 
 MAX_PERMUTATIONS = 10_000
 """The maximum number of permutations tried per state."""

@@ -6,9 +6,9 @@ from collections.abc import Sequence
 from typing import Any
 
 from ....models.language import Fifo, Ref
-from ....models.semantics import Envelope, State, System
-from ....models.semantics.domains import Renaming
-from ....models.semantics.state import Locals
+from ...semantics import Envelope, State, System
+from ...semantics.domains import Renaming
+from ...semantics.state import Locals
 
 
 class StatePermutation:

@@ -10,7 +10,6 @@ from typing import NamedTuple
 
 import numpy as np
 
-from ....models.semantics import Cut, Outcome, PropertyFailed, State, Step, StepFailed
 from ...core import (
     Finding,
     Findings,
@@ -22,6 +21,7 @@ from ...core import (
     saturate_network,
 )
 from ...core.counterexamples.finding import name_by_place
+from ...semantics import Cut, Outcome, PropertyFailed, State, Step, StepFailed
 from ..native.base.linker import is_unbounded
 from ..native.base.memory import RegionAllocator, signed
 from ..native.base.model import NativeModel, mask_of

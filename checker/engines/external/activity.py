@@ -11,10 +11,10 @@ from typing import Any, NamedTuple
 
 from ....models.language import External, Opaque
 from ....models.language.external import Milestone
-from ....models.semantics import domains as d
-from ....models.semantics.node_protocol import Reply, excerpt
-from ....models.semantics.shape import Shape
-from ....models.semantics.state import Locals
+from ...semantics import domains as d
+from ...semantics.node_protocol import Reply, excerpt
+from ...semantics.shape import Shape
+from ...semantics.state import Locals
 
 MAX_REMARKS = 10
 

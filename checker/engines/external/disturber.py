@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from random import Random
 
-from ....models.semantics.node_faults import CRASH_IN_WRITE, FAULTS, LATE_RESULT, POWER_LOSS
+from ...semantics.node_faults import CRASH_IN_WRITE, FAULTS, LATE_RESULT, POWER_LOSS
 from .climate import Climate
 from .tables import Configuration, Tables
 

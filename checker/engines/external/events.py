@@ -9,13 +9,13 @@ from typing import Any, NamedTuple
 
 from ....models.language import Crash, External, MessageSet
 from ....models.language.external import RESET, WAIT, Opaque, Packet
-from ....models.semantics import Envelope, Interruption, Kind, Step, System
-from ....models.semantics.external import wait_step
-from ....models.semantics.faults import FaultEffect
-from ....models.semantics.network import NetworkFull, build_network_semantics
-from ....models.semantics.node_faults import disturb_line, disturb_step, fault_of
-from ....models.semantics.node_protocol import receive_line, wait_line
-from ....models.semantics.steps import INTERRUPTED
+from ...semantics import Envelope, Interruption, Kind, Step, System
+from ...semantics.external import wait_step
+from ...semantics.faults import FaultEffect
+from ...semantics.network import NetworkFull, build_network_semantics
+from ...semantics.node_faults import disturb_line, disturb_step, fault_of
+from ...semantics.node_protocol import receive_line, wait_line
+from ...semantics.steps import INTERRUPTED
 from .numbering import Numbering
 from .observations import severity
 

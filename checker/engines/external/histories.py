@@ -9,8 +9,8 @@ from typing import Any
 
 from ....models.language import ModelError
 from ....models.language.external import Connection, NodePanicked, canonical_json
-from ....models.semantics.node_protocol import BadReply, Reply, excerpt, format_request, parse_reply
 from ...nodes.program import with_log
+from ...semantics.node_protocol import BadReply, Reply, excerpt, format_request, parse_reply
 
 History = tuple[Any, str]
 """The earlier history, or None, and the last input. Histories share their prefixes."""

@@ -10,8 +10,8 @@ from random import Random
 from typing import NamedTuple
 
 from ....models.language.external import NodePanicked, canonical_json
-from ....models.semantics.external import ExternalTransitions
-from ....models.semantics.node_protocol import BadReply, Reply, format_request, parse_reply
+from ...semantics.external import ExternalTransitions
+from ...semantics.node_protocol import BadReply, Reply, format_request, parse_reply
 from .activity import Activity
 from .histories import (
     History,

@@ -10,11 +10,11 @@ from random import Random
 from typing import Any, NamedTuple
 
 from ....models.language import Crash, LostDisk, ModelError
-from ....models.semantics import Kind, PropertyFailed, Step, StepFailed
-from ....models.semantics.local_transitions import check_changed_fields, run_guarded
-from ....models.semantics.properties import Argument, evaluate_predicate, witnesses
-from ....models.semantics.state import freeze_value
 from ...core import Problem, failed_step
+from ...semantics import Kind, PropertyFailed, Step, StepFailed
+from ...semantics.local_transitions import check_changed_fields, run_guarded
+from ...semantics.properties import Argument, evaluate_predicate, witnesses
+from ...semantics.state import freeze_value
 from .activity import Activity, milestones_of
 from .numbering import Lazy
 from .projections import Memoised, Observation, Projection, Projections

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Any, NamedTuple
 
-from ....models.semantics.node_recovery import Silence
+from ...semantics.node_recovery import Silence
 from .tables import Tables
 
 Path = tuple[Any, int] | None

@@ -6,7 +6,7 @@ from abc import ABC, abstractmethod
 from collections.abc import Callable, Sequence
 from typing import Any
 
-from ....models.semantics import Kind
+from ...semantics import Kind
 from .steering import Style
 from .tables import Tables
 

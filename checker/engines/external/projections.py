@@ -14,9 +14,9 @@ from typing import Any, NamedTuple, NoReturn
 
 from ....models.language import Cluster, ModelError, Process, Protocol
 from ....models.language.fields import FieldDeclaration
-from ....models.semantics import System
-from ....models.semantics.hidden_fields import watch_fields
-from ....models.semantics.state import Locals
+from ...semantics import System
+from ...semantics.hidden_fields import watch_fields
+from ...semantics.state import Locals
 from .numbering import Lazy, Numbering
 from .packing import Packing
 

@@ -17,8 +17,8 @@ from random import Random
 from typing import Any, NamedTuple
 
 from ....models.language import Fifo, Ref
-from ....models.semantics import Kind
 from ...core import Statistics
+from ...semantics import Kind
 from .node_table import Question
 from .numbering import Lazy, Numbering, list_bits
 from .observations import PRUNED

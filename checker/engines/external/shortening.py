@@ -12,9 +12,9 @@ from collections.abc import Callable, Iterator, Sequence
 from typing import Any, NamedTuple
 
 from ....models.language.external import MAX_WAIT, NodePanicked
-from ....models.semantics import Kind, Step
-from ....models.semantics.node_recovery import Silence
 from ...core import Problem
+from ...semantics import Kind, Step
+from ...semantics.node_recovery import Silence
 from .tables import Configuration, Tables
 
 SIMPLER_ARGUMENTS = 3

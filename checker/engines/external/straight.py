@@ -14,9 +14,9 @@ from itertools import count
 from random import Random
 
 from ....models.language import Fifo
-from ....models.semantics import Kind
-from ....models.semantics.node_recovery import RECOVERY
 from ...core import Statistics
+from ...semantics import Kind
+from ...semantics.node_recovery import RECOVERY
 from .clients import Clients
 from .climate import Pace, draw_climate, draw_partition
 from .disturber import Chances, Disturber

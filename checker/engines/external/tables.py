@@ -8,14 +8,14 @@ from functools import partial
 from typing import Any, NamedTuple, cast
 
 from ....models.language import Crash, ModelError, Process
-from ....models.semantics import Cut, Step, StepFailed
-from ....models.semantics.external import Intent
-from ....models.semantics.interruptions import unsent_choices
-from ....models.semantics.local_transitions import run_guarded
-from ....models.semantics.node_protocol import BadReply
-from ....models.semantics.node_recovery import Silence
-from ....models.semantics.state import Locals
 from ...core import Problem, failed_step
+from ...semantics import Cut, Step, StepFailed
+from ...semantics.external import Intent
+from ...semantics.interruptions import unsent_choices
+from ...semantics.local_transitions import run_guarded
+from ...semantics.node_protocol import BadReply
+from ...semantics.node_recovery import Silence
+from ...semantics.state import Locals
 from .activity import Activity, Input
 from .effects import Effect, Effects
 from .events import Event, Events

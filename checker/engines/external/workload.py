@@ -6,8 +6,8 @@ from collections import Counter
 from types import SimpleNamespace
 from typing import Any
 
-from ....models.semantics.client_history import HistoryReader, has_client_history
-from ....models.semantics.external import INVOKE
+from ...semantics.client_history import HistoryReader, has_client_history
+from ...semantics.external import INVOKE
 from .numbering import Lazy
 from .tables import Configuration, Tables
 

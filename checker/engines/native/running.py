@@ -11,7 +11,6 @@ from typing import Any
 from ....models.language import Bag, MessageSet, Place
 from ....models.language.diagnostics import Diagnostic
 from ....models.language.garbage import gc_disabled
-from ....models.semantics import State, System
 from ... import ir
 from ...codegen.dialect import MachineCode
 from ...codegen.interfaces.packed_steps import FAILURE, KIND, FallbackRequired
@@ -28,6 +27,7 @@ from ...core.focus import WalkStyle
 from ...ir.features import constant_invariants
 from ...runtime.pulse import finding_trace
 from ...runtime.stop import Stop
+from ...semantics import State, System
 from .base.fallbacks import FALLBACK_CODES as FALLBACK_CODES
 from .base.fallbacks import SLOTS, Attempt, FallbackLog, with_enough_room
 from .base.linker import SearchKernels, load_program, program_source, program_units

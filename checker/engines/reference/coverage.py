@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from ....models.semantics import Kind, State, Step, System
-from ....models.semantics.steps import DUPLICATE, INTERRUPTED
 from ....traces.explanation.branches import Arm, BranchCoverage, may_sync
+from ...semantics import Kind, State, Step, System
+from ...semantics.steps import DUPLICATE, INTERRUPTED
 
 CoverageTarget = str | Arm
 """A `Step.title`, or one arm of an `if` statement."""

@@ -7,7 +7,6 @@ from contextlib import contextmanager, suppress
 from dataclasses import replace
 
 from ....models.language.garbage import gc_disabled
-from ....models.semantics import Cut, Outcome, PropertyFailed, State, Step, StepFailed, Tried
 from ...core import (
     Finding,
     Findings,
@@ -27,6 +26,7 @@ from ...core.limits import charge_state
 from ...core.property_price import PropertyPrice
 from ...core.stored_state import PlainReader, StoredState
 from ...runtime.resources import available_memory, memory_used
+from ...semantics import Cut, Outcome, PropertyFailed, State, Step, StepFailed, Tried
 
 
 class ReferenceExplorer:

@@ -5,10 +5,10 @@ from __future__ import annotations
 from array import array
 from collections.abc import Callable
 
-from ....models.semantics import State, Step
-from ....models.semantics.temporal import Atom, TemporalSpecification
 from ...core import Findings, Statistics
 from ...core.labelled_graph import LABEL_AT, OUTSIDE, LabelledGraph
+from ...semantics import State, Step
+from ...semantics.temporal import Atom, TemporalSpecification
 
 
 class ReferenceGraph(LabelledGraph):

@@ -6,8 +6,8 @@ from collections import Counter, deque
 from dataclasses import dataclass, field, replace
 from random import Random
 
-from ....models.semantics import Outcome, State, Step, StepFailed, System
 from ...core import Finding, Problem, failed_step, first_violation
+from ...semantics import Outcome, State, Step, StepFailed, System
 from .coverage import CoverageTarget, CoverageTargets
 
 BUDGET = 2000

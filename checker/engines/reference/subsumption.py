@@ -8,12 +8,12 @@ from contextlib import suppress
 from dataclasses import dataclass, field, replace
 from typing import NamedTuple
 
-from ....models.semantics import Envelope, Outcome, State, Step, StepFailed, Tried
-from ....models.semantics.state import Locals
 from ...core import Finding, Options, Problem, Reduction, is_send_only, require_stuttering, without_messages
 from ...core.reduction.dead_messages import SecondCopy, is_eager
 from ...core.stored_state import StoredState
 from ...runtime.meter import STEP_SECONDS, charge
+from ...semantics import Envelope, Outcome, State, Step, StepFailed, Tried
+from ...semantics.state import Locals
 from .explorer import ReferenceExplorer
 
 Replies = dict[int, int]

@@ -6,10 +6,10 @@ from collections import defaultdict
 from collections.abc import Iterator, Sequence
 from random import Random
 
-from ....models.semantics import Outcome, State
-from ....models.semantics.walks import advance, swarm_weights
 from ....traces import Moment
 from ...core import Options, Problem, Statistics, first_violation
+from ...semantics import Outcome, State
+from ...semantics.walks import advance, swarm_weights
 from .coverage import CoverageTarget, CoverageTargets
 
 MAX_IDLE_WALKS = 25

@@ -5,8 +5,6 @@ from __future__ import annotations
 import random
 from dataclasses import replace
 
-from ....models.semantics import Cut, Outcome, PropertyFailed, State, Step, StepFailed
-from ....models.semantics.walks import swarm_weights
 from ...core import (
     COMPLETED,
     Finding,
@@ -25,6 +23,8 @@ from ...core.counterexamples.finding import is_known_failure, name_by_place
 from ...core.limits import charge_state
 from ...core.property_price import PropertyPrice
 from ...core.stored_state import PlainReader, StoredState
+from ...semantics import Cut, Outcome, PropertyFailed, State, Step, StepFailed
+from ...semantics.walks import swarm_weights
 
 Choice = tuple[Step, State]
 """A step and its successor state."""

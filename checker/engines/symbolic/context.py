@@ -15,14 +15,14 @@ import z3
 
 from ....models.language import MessageSet, ModelError, Place, Ref
 from ....models.language.arithmetic import names_in
-from ....models.semantics.properties import properties
-from ....models.semantics.shape import Shape
 from ... import ir
 from ...ir import types as t
 from ...ir.cuts import CutStep, with_cut_steps
 from ...ir.fits import parts
 from ...ir.instance import Instance
 from ...ir.routes import Route, accepted_messages, find_routes
+from ...semantics.properties import properties
+from ...semantics.shape import Shape
 from .code.map_keys import key_ranges
 from .formulas import order
 from .formulas.ranges import RangeFacts

@@ -13,9 +13,6 @@ from ....models.language import ModelError, Place, Protocol
 from ....models.language.errors import suggest_names
 from ....models.language.parameters import dependent_parameters
 from ....models.language.proofs import proof_ghosts
-from ....models.semantics import Outcome as Taken
-from ....models.semantics import PropertyEvaluator, PropertyFailed, State, Step, StepFailed, System
-from ....models.semantics.timers.timing import describe_assumption
 from ....traces import Trace
 from ... import ir
 from ...core import (
@@ -32,6 +29,9 @@ from ...core import (
 from ...core.results.proof import Answer, Obligation, ObligationResult, Proof
 from ...ir.callgraph import fields_written
 from ...runtime.pool import run_forked
+from ...semantics import Outcome as Taken
+from ...semantics import PropertyEvaluator, PropertyFailed, State, Step, StepFailed, System
+from ...semantics.timers.timing import describe_assumption
 from .code.frame import Omission
 from .code.properties import encode_property
 from .context import EncodingContext

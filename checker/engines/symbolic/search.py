@@ -5,7 +5,6 @@ from __future__ import annotations
 from dataclasses import dataclass, field, replace
 
 from ....models.language import Protocol
-from ....models.semantics import PropertyEvaluator, System
 from ... import ir
 from ...core import (
     INTERRUPTED,
@@ -20,6 +19,7 @@ from ...core import (
 from ...ir.features import hearing_functions
 from ...runtime.pool import run_forked
 from ...runtime.stop import COMPLETED, Stop, StopReason
+from ...semantics import PropertyEvaluator, System
 from .solving.bmc import BmcWitness, SolverUnknown, Unroller
 
 

@@ -16,16 +16,16 @@ from ....models.language import Map, Protocol
 from ....models.language.external import reject_external
 from ....models.language.literals import StringLiteral
 from ....models.language.memo import once_per_check, unchanging_models
-from ....models.semantics.facts import ModelFacts, set_facts
 from ... import ir
 from ...ir.facts import find_facts
 from ...ir.provenance import MAX_PROGRAMS, record_key
 from ...runtime.cache import Cache, default_folder, source_digest, sources_are_current
+from ...semantics.facts import ModelFacts, set_facts
 from .fingerprint import Fingerprint, fingerprint_of
 
 _SOURCES = (
     "models/language",
-    "models/semantics",
+    "checker/semantics",
     "checker/ir",
     "checker/frontend",
     "checker/core",

@@ -10,7 +10,6 @@ from collections.abc import Iterator, Sequence
 from functools import cache, partial
 
 from ....models.language import ModelError
-from ....models.semantics.facts import Limit
 from ... import ir
 from ...ir.callgraph import direct_callees, fields_written, walk_reachable
 from ...ir.features import HEARD, heard_class, hearing_functions
@@ -19,6 +18,7 @@ from ...ir.quorums import countable
 from ...ir.routes import sending_clusters
 from ...ir.signs import Signs
 from ...ir.trends import CONSTANT, DOWN, UP, Trend, join
+from ...semantics.facts import Limit
 from ..errors import make_error
 from ..expressions.evaluation import deferred_parts
 from ..iteration_order.analysis import source_text

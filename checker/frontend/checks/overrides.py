@@ -12,9 +12,9 @@ from ....models.language.hints import own_attributes
 from ....models.language.memo import once_per_check
 from ....models.language.protocol import cluster_classes
 from ....models.language.recovery import goal_functions, recovery_goals
-from ....models.semantics.lineage import baselines, is_bundled_class
 from ... import ir
 from ...ir.callgraph import direct_callees, reachable_functions
+from ...semantics.lineage import baselines, is_bundled_class
 
 
 @once_per_check

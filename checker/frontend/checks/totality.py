@@ -6,9 +6,9 @@ from collections.abc import Iterator
 from itertools import count
 
 from ....models.language import Map
-from ....models.semantics.facts import Limit
 from ... import ir
 from ...ir.signs import Signs, assigned_values
+from ...semantics.facts import Limit
 from ..iteration_order.loops import assigned_once
 from .identities import symmetric_names
 

@@ -26,9 +26,9 @@ from ....models.language.proofs import is_saved, source_of_members
 from ....models.language.protocol import cluster_classes, source_class
 from ....models.language.recovery import recovery_functions
 from ....models.language.sources import MAX_CACHED_FILES, function_of, walk_ast_statements
-from ....models.semantics.properties import interface
-from ....models.semantics.roles import require_roles
 from ... import ir
+from ...semantics.properties import interface
+from ...semantics.roles import require_roles
 from ..declarations.source import SourceIndex, nodes_of
 from ..declarations.symbols import find_method
 from ..errors import ModelErrors

@@ -19,8 +19,8 @@ from ....models.language.fields import FieldDeclaration, ParameterDescriptor
 from ....models.language.hints import annotated_names, own_attributes, type_hints
 from ....models.language.records import is_frozen_dataclass, is_named_tuple, record_fields
 from ....models.language.temporal import is_fairness_setting
-from ....models.semantics.shape import message_classes
 from ... import ir
+from ...semantics.shape import message_classes
 from ..errors import make_error, suggest_name
 from .source import SourceIndex, place_of
 from .symbols import FieldInfo, ParameterBinding, SymbolTable, defining_class, user_classes

@@ -11,9 +11,9 @@ from collections.abc import Iterator
 
 from ....models.language import Map
 from ....models.language.memo import once_per_check
-from ....models.semantics.traversal import BreadthFirst
 from ... import ir
 from ...ir.value_flow import Value, ValueFlow
+from ...semantics.traversal import BreadthFirst
 from .updates import strip
 
 

@@ -15,9 +15,9 @@ from ....models.language import Has, ModelError, Place
 from ....models.language.decorators import is_quorum_predicate
 from ....models.language.hints import signature_of, type_hints
 from ....models.language.sources import function_of
-from ....models.semantics.properties import interface
 from ... import ir
 from ...ir.callgraph import direct_callees
+from ...semantics.properties import interface
 from ..aliasing.analysis import AliasAnalysis
 from ..aliasing.origins import Origins
 from ..checks.nesting import MAX_NESTING, nesting_depth, too_deep

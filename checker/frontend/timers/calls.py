@@ -5,8 +5,8 @@ from __future__ import annotations
 import ast
 
 from ....models.language.timers import RunningTimer
-from ....models.semantics.timers.timing import START
 from ... import ir
+from ...semantics.timers.timing import START
 from ..expressions.arguments import check_arguments
 from ..scope import LocalScope
 

@@ -9,11 +9,11 @@ from ....models.language import Clocks
 from ....models.language.arithmetic import MAX_LENGTH, evaluate_bound, names_in
 from ....models.language.parameters import source_parameters
 from ....models.language.timers import MAX_DURATION
-from ....models.semantics.timers.timing import EXACT, EXPIRY_PREFIX, Durations, TimerField, Timing
-from ....models.semantics.traversal import BreadthFirst
 from ... import ir
 from ...ir.timers import is_timer, is_timer_field, list_timers, peers_of
 from ...ir.value_flow import Value, ValueFlow
+from ...semantics.timers.timing import EXACT, EXPIRY_PREFIX, Durations, TimerField, Timing
+from ...semantics.traversal import BreadthFirst
 
 MAX_KNOWN = 16
 """The number of expressions beyond which durations are stored as numbers."""

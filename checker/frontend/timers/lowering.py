@@ -9,8 +9,11 @@ from types import MappingProxyType
 
 from ....models.language import Crash
 from ....models.language.fields import StorageClass
-from ....models.semantics.timers.source import generated_code
-from ....models.semantics.timers.timing import (
+from ... import ir
+from ...ir.callgraph import fields_written
+from ...ir.timers import is_timer_field
+from ...semantics.timers.source import generated_code
+from ...semantics.timers.timing import (
     ASSUMPTION,
     HISTORY,
     RESTART,
@@ -21,9 +24,6 @@ from ....models.semantics.timers.timing import (
     Ghost,
     Timing,
 )
-from ... import ir
-from ...ir.callgraph import fields_written
-from ...ir.timers import is_timer_field
 from ..aliasing.objects import declared
 from ..declarations.constants import DefaultTranslator
 from ..declarations.symbols import FieldInfo, ParameterBinding

@@ -11,7 +11,7 @@ from typing import Any, NamedTuple
 
 from ....models import language
 from ....models.language import ModelError, Protocol
-from ....models.semantics import State
+from ...semantics import State
 from ..grammar import Grammar
 from ..samples import Sampler, enlarged
 from ..source import hint_line, unused_name, write_method

@@ -8,10 +8,10 @@ from contextlib import suppress
 from dataclasses import replace
 
 from ....models.language import Bag, ModelError
-from ....models.semantics import PropertyFailed, System
 from ...core import ANY, LimitExceeded, SearchResult, StopReason
 from ...core.results.diagnosis import Diagnosis
 from ...runtime.supervisor import ForkedWorker, WorkerLost
+from ...semantics import PropertyFailed, System
 from ...strategies.problem import CompiledProblem
 from ..plan import Plan
 from .optimisations import find_disabled

@@ -9,7 +9,6 @@ from ....models.language import Fifo, ModelError, Place, Protocol
 from ....models.language.diagnostics import Code, Diagnostic, select_warnings
 from ....models.language.errors import place_of_attribute
 from ....models.language.protocol import source_class
-from ....models.semantics import Outcome, PropertyFailed
 from ... import ir
 from ...core import SearchResult, symmetry_of
 from ...core.reduction.dead_messages import STUTTER
@@ -17,6 +16,7 @@ from ...core.results.diagnosis import DisabledOptimisation
 from ...ir.callgraph import walk_reachable
 from ...reduction.abstraction import abstract_network
 from ...reduction.network_reads import find_closing_step, find_network_reads
+from ...semantics import Outcome, PropertyFailed
 from ...strategies.problem import CompiledProblem
 from ...strategies.unbounded_network import has_messages
 from ..plan import Plan

@@ -13,11 +13,11 @@ from random import Random
 
 from ....models.language.errors import place_of
 from ....models.language.fields import StorageClass
-from ....models.semantics import Outcome, State, System
-from ....models.semantics.timers.timing import PREFIX
-from ....models.semantics.walks import swarm_weights
 from ...core.results.diagnosis import Diagnosis, ValueCount
 from ...ir import Program
+from ...semantics import Outcome, State, System
+from ...semantics.timers.timing import PREFIX
+from ...semantics.walks import swarm_weights
 
 WALK_STEPS = 60
 """The maximum length of a walk."""

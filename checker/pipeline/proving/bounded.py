@@ -14,12 +14,12 @@ from functools import partial
 
 from ....models.language import ModelError, Protocol
 from ....models.language.diagnostics import Diagnostic
-from ....models.semantics import PropertyEvaluator, System
 from ...core import Doubt, FinishedRun, ModelFailed, Progress, Result, SearchResult, Stop, StopReason
 from ...core.results.excess import warn_beyond
 from ...core.results.verdict import restate
 from ...engines.symbolic.search import BmcSearch
 from ...loading.excess import ROOMS, with_excess
+from ...semantics import PropertyEvaluator, System
 from ...strategies.problem import CompiledProblem, compile_problem
 from ..building import build_result
 from ..literals import list_literals

@@ -9,13 +9,13 @@ from random import Random
 
 from ....models.language import Protocol
 from ....models.language.diagnostics import Code, Diagnostic
-from ....models.semantics import Outcome, State, Step, StepFailed, System
 from ...core import ModelFailed, SelfCheckFailed, Violation
 from ...core.results.proof import Proof, UnboundedChecks
 from ...engines.reference.coverage import CoverageTarget, CoverageTargets
 from ...engines.reference.sampling import Survey
 from ...engines.symbolic.crosschecks.unbounded import Sample
 from ...engines.symbolic.prove import Prover
+from ...semantics import Outcome, State, Step, StepFailed, System
 from .search import SEARCH_TRANSITIONS, ViolationSearch
 
 TRANSITIONS_PER_OBLIGATION = 10

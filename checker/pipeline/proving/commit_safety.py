@@ -8,7 +8,6 @@ from dataclasses import dataclass, replace
 from ....models.language import Protocol
 from ....models.language.parameters import dependent_parameters, without_derived
 from ....models.language.protocol import model_globals
-from ....models.semantics import PropertyEvaluator, State, System
 from ...core import Finding, Options, Problem, Violation, reconstruct_trace, symmetry_of
 from ...core.counterexamples.keeping import Kept, keeping
 from ...core.results.proof import Answer, FailedArgument, Proof
@@ -21,6 +20,7 @@ from ...inference.commits.derivation import derive_argument
 from ...inference.commits.roles import reads_commits
 from ...inference.grammar import Grammar
 from ...inference.terms import Namespace
+from ...semantics import PropertyEvaluator, State, System
 from ...strategies.traces.shrinking import shrink_violation
 from .goal import ProofModel
 from .inference import Inferred, extended_by, without_additions

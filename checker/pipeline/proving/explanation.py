@@ -15,8 +15,6 @@ from operator import and_
 from random import Random
 
 from ....models.language import Bag, Fifo, RestoredDisk
-from ....models.semantics import Outcome, PropertyFailed, State, Step, StepFailed, System
-from ....models.semantics.steps import Cut, Kind
 from ....traces import Trace
 from ....traces.replaying.violations import ExpectedViolation
 from ... import ir
@@ -24,6 +22,8 @@ from ...core.results.proof import BlindSpot, InductionGap
 from ...frontend import compile_model
 from ...inference.samples import Sampler
 from ...ir.callgraph import fields_read, fields_written, messages_read, walk_reachable
+from ...semantics import Outcome, PropertyFailed, State, Step, StepFailed, System
+from ...semantics.steps import Cut, Kind
 from .state_facts import (
     DUPLICATE_BUDGET,
     IN_FLIGHT,

@@ -25,13 +25,13 @@ from ....models.language.proofs import (
 from ....models.language.protocol import as_instance_of
 from ....models.language.recovery import recovery_goals
 from ....models.language.temporal import temporal_declarations
-from ....models.semantics.client_history import RECORDER, RECORDER_LEMMA
-from ....models.semantics.retransmissions import with_retransmissions
 from ...core import ModelFailed
 from ...core.results.proof import LeftOut
 from ...engines.symbolic.code.properties import needed_histories
 from ...frontend import check_unused, compile_model
 from ...ir import Broadcast, Program, Send, Sent, walk
+from ...semantics.client_history import RECORDER, RECORDER_LEMMA
+from ...semantics.retransmissions import with_retransmissions
 from .request import ProofRequest
 
 RECORDER_SUMMARIES = {RECORDER_LEMMA: getattr(RecorderLemmas, RECORDER_LEMMA).__doc__}

@@ -9,7 +9,6 @@ from functools import cached_property
 
 from ....models.language import ModelError, Protocol
 from ....models.language.proofs import proof_ghosts
-from ....models.semantics.client_history import RECORDER_LEMMA
 from ....traces import Trace
 from ...core import Limits, ModelFailed, Result, SelfCheckFailed, Violation, reconstruct_trace
 from ...core.results.proof import Answer, Obligation, ObligationResult, Proof, ProofOutcome
@@ -17,6 +16,7 @@ from ...engines.reference.sampling import survey
 from ...engines.symbolic.deadline import STUCK_SECONDS
 from ...engines.symbolic.prove import ProofOptions, Prover
 from ...engines.symbolic.solving.houdini import drop_reasons, prove_with_candidates
+from ...semantics.client_history import RECORDER_LEMMA
 from ...strategies.changes import Change
 from ...strategies.problem import build_problem
 from ..execute import run_check

@@ -14,7 +14,6 @@ from ....models.language.parameters import dependent_parameters, without_derived
 from ....models.language.parsing import register_source
 from ....models.language.proofs import with_lemmas
 from ....models.language.protocol import explicit_parameters, model_globals
-from ....models.semantics import State, System
 from ... import ir
 from ...engines.symbolic.context import EncodingContext
 from ...engines.symbolic.deadline import Deadline, Limit, LimitReached, Work, limited, scale_limit
@@ -29,6 +28,7 @@ from ...inference.search import Stop, find_first_gap, search_lemmas
 from ...inference.slicing import sliced
 from ...inference.terms import Namespace
 from ...runtime.pool import run_forked
+from ...semantics import State, System
 
 SEARCH_SHARE = 0.9
 """The share of the limit in which lemmas are added. The rest is for finding out which of them are inductive."""

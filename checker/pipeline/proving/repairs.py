@@ -17,13 +17,13 @@ from typing import NamedTuple
 from ....models.language import ModelError, Protocol
 from ....models.language.diagnostics import Code, Diagnostic
 from ....models.language.proofs import declared_proof, is_saved, proof_classes
-from ....models.semantics.client_history import RECORDER_LEMMA
 from ....traces import Trace
 from ...core import ModelFailed
 from ...core.results.proof import IS_FALSE, Obligation, Proof, ProofOutcome
 from ...engines.symbolic.deadline import Limit, Work, scale_limit
 from ...engines.symbolic.prove import Prover
 from ...engines.symbolic.solving.houdini import drop_reasons
+from ...semantics.client_history import RECORDER_LEMMA
 from .attempts import Attempts, ScopedProof, is_decided, is_inductive
 from .commit_safety import CommitArgument
 from .goal import ProofModel, describe_error, has_own_lemmas

@@ -11,7 +11,6 @@ from typing import NamedTuple
 from ....models.language import ModelError
 from ....models.language.parameter_constraints import add_tied_bounds
 from ....models.language.parameters import dependent_parameters, without_derived
-from ....models.semantics import PropertyEvaluator, System
 from ...core import (
     Limits,
     ModelFailed,
@@ -31,6 +30,7 @@ from ...engines.reference.coverage import CoverageTarget
 from ...engines.reference.sampling import Survey, survey
 from ...ir.roles import ParameterRole
 from ...runtime.deadline import Deadline
+from ...semantics import PropertyEvaluator, System
 from ...strategies.auto_bounds.conclusion import find_violated
 from ...strategies.auto_bounds.driver import AutomaticCheck
 from ...strategies.bounds import adjust

@@ -10,13 +10,13 @@ from typing import Any, NamedTuple
 
 from ....models.language import Bag, Byzantine, Crash, Fifo, Partition, Ref
 from ....models.language.arithmetic import evaluate_bound
-from ....models.semantics import Envelope, State, System
-from ....models.semantics.domains import present_entries
-from ....models.semantics.timers.running import Running, running_timers
-from ....models.semantics.timers.timing import FAILED, HIDDEN, WHOLE, Timing
 from ....traces.display.encoded_values import format_encoded, format_encoded_message
 from ....traces.stored.states import encode_envelope
 from ....traces.stored.values import encode
+from ...semantics import Envelope, State, System
+from ...semantics.domains import present_entries
+from ...semantics.timers.running import Running, running_timers
+from ...semantics.timers.timing import FAILED, HIDDEN, WHOLE, Timing
 
 IN_FLIGHT, EVER_SENT, FAULTS, TIMERS = "in flight", "ever sent", "faults", "timers"
 """The owners of the facts that belong to no process."""

@@ -6,14 +6,14 @@ from collections.abc import Sequence
 from contextlib import suppress
 from dataclasses import replace
 
-from ....models.semantics import Outcome, PropertyEvaluator, PropertyFailed, System
-from ....models.semantics.evaluator import violated_properties
 from ....traces import Trace
 from ... import ir
 from ...core import SelfCheckFailed, build_cti
 from ...core.results.proof import Answer, Obligation, ObligationResult, Proof
 from ...inference.limits import describe_limits
 from ...inference.search import Stop
+from ...semantics import Outcome, PropertyEvaluator, PropertyFailed, System
+from ...semantics.evaluator import violated_properties
 from .explanation import needs_copies
 
 

@@ -11,8 +11,6 @@ from collections.abc import Iterator
 from dataclasses import replace
 
 from ....models.language import AtMost, ModelError, Protocol, Range
-from ....models.semantics import Outcome, PropertyEvaluator, StepFailed, System
-from ....models.semantics.client_history import PAST, PREFIX, RECORDER
 from ....traces import Moment, Trace, explained
 from ....traces.explanation.operations import records_operations
 from ...core import INTERRUPTED, Doubt, Limits, ModelFailed, StopReason, Verdict, failed_step
@@ -22,6 +20,8 @@ from ...core.runs import Search
 from ...ir import Program
 from ...ir.callgraph import fields_read
 from ...ir.parameter_uses import ParameterUses
+from ...semantics import Outcome, PropertyEvaluator, StepFailed, System
+from ...semantics.client_history import PAST, PREFIX, RECORDER
 from ...strategies.bounds.facts import Bounds
 from ...strategies.bounds.failures import FailureJudge
 from ..plan import Plan

@@ -14,11 +14,11 @@ from ....models.language.arithmetic import names_in
 from ....models.language.diagnostics import Code, Diagnostic, select_warnings
 from ....models.language.faults import Fault, byzantine_parameters
 from ....models.language.protocol import explicit_parameters
-from ....models.semantics import Kind, Outcome, PropertyFailed, State, Step, System
 from ...core import SearchResult, Verdict
 from ...core.results.fault_model import is_allowed
 from ...core.results.vacuity import describe_idle
 from ...ir import Program
+from ...semantics import Kind, Outcome, PropertyFailed, State, Step, System
 from ...strategies.bounds import adjust
 from ...strategies.bounds.facts import Bounds
 from ...strategies.vacuity.pruned_steps import attempts_on_walks

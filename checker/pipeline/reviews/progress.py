@@ -18,12 +18,12 @@ from functools import partial
 
 from ....models.language import ModelError, Protocol
 from ....models.language.diagnostics import Code, Diagnostic
-from ....models.semantics import System
-from ....models.semantics.lineage import baselines, is_bundled_protocol
-from ....models.semantics.properties import properties
 from ...core import LimitExceeded, Limits, Options, Stop, StopReason
 from ...core.failures import ModelFailed
 from ...core.results.search_result import Doubt, SearchResult, Verdict
+from ...semantics import System
+from ...semantics.lineage import baselines, is_bundled_protocol
+from ...semantics.properties import properties
 from ...strategies.problem import compile_problem
 from ..plan import Plan
 from ..single_search import explore_fixed_bounds

@@ -14,11 +14,11 @@ from ....models.language.decorators import method_role
 from ....models.language.errors import place_of
 from ....models.language.hints import own_attributes
 from ....models.language.origins import PACKAGE_ROOT, Origin, origin_of_file
-from ....models.semantics import Kind, Outcome, State, Step, StepFailed, System
-from ....models.semantics.facts import set_facts
 from ....traces import Trace
 from ....traces.replaying.verify import retake
 from ...core.source_files import is_model_file
+from ...semantics import Kind, Outcome, State, Step, StepFailed, System
+from ...semantics.facts import set_facts
 
 _RUN_A_METHOD = frozenset((Kind.INITIAL, Kind.ACTION, Kind.RECEIVE, Kind.DUPLICATE, Kind.CRASH))
 

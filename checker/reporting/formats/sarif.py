@@ -13,11 +13,11 @@ from urllib.parse import quote
 from ....models.language import Place
 from ....models.language.diagnostics import Code, Diagnostic
 from ....models.language.temporal import temporal_docstrings
-from ....models.semantics.properties import properties
 from ....traces import Trace
 from ....traces.display.changes import diff_states
 from ....traces.display.encoded_values import format_encoded, format_encoded_step
 from ....traces.display.model_values import printable
+from ...semantics.properties import properties
 from .attribution import find_root, locate_protocol, locate_step
 from .case import CaseOutcome, ReportCase
 from .entries import ReportEntry, decided_entries, fingerprint, locate_warning

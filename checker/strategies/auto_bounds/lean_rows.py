@@ -15,11 +15,11 @@ from typing import NamedTuple
 
 from ....models.language import ModelError
 from ....models.language.protocol import explicit_parameters
-from ....models.semantics import Outcome, PropertyFailed, System
 from ...core import Parameters
 from ...ir import SymbolT
 from ...ir.actors import find_actors, size_names
 from ...ir.roles import ParameterRole, counted_groups
+from ...semantics import Outcome, PropertyFailed, System
 from ..bounds import adjust
 from ..bounds.facts import Bounds
 from .templates import is_costly

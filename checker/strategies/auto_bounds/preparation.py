@@ -6,7 +6,6 @@ from contextlib import suppress
 from importlib import import_module
 
 from ....models.language import ModelError
-from ....models.semantics import PropertyEvaluator, System
 from ...codegen.tiering import preload
 from ...engines.native.tables.linking import features_of, kernel_source
 from ...ir.instance import Instance
@@ -15,6 +14,7 @@ from ...ir.routes import find_routes
 from ...reduction.abstraction import abstract_network
 from ...reduction.crashes import unlimited_crash_bounds
 from ...reduction.network_reads import find_network_reads
+from ...semantics import PropertyEvaluator, System
 from ..query import SearchQuery
 from ..unbounded_network import has_messages, on_network
 

@@ -15,14 +15,14 @@ from typing import NamedTuple
 from ....models.language import Fifo, ModelError
 from ....models.language.faults import forging_faults
 from ....models.language.protocol import explicit_parameters
-from ....models.semantics import System
-from ....models.semantics.domains import MAX_VALUES
-from ....models.semantics.shape import MethodShape, Shape
 from ...codegen.layout.pack import Packing
 from ...codegen.layout.state import StateLayout
 from ...core import Parameters
 from ...engines.native.running import SLOTS
 from ...ir.roles import ParameterRole, compared_literals
+from ...semantics import System
+from ...semantics.domains import MAX_VALUES
+from ...semantics.shape import MethodShape, Shape
 from ..bounds import adjust
 from ..bounds.facts import Bounds
 

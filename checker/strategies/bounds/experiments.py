@@ -11,16 +11,16 @@ from typing import Any
 from ....models.language import Place
 from ....models.language.recovery import RecoveryGoal
 from ....models.language.tracing import Tracing
-from ....models.semantics import Outcome, PropertyEvaluator, PropertyFailed, State, Step, StepFailed, System
-from ....models.semantics.evaluator import violated_properties
-from ....models.semantics.properties import properties
-from ....models.semantics.recovery import RecoveryChecker
-from ....models.semantics.temporal import TemporalSpecification
-from ....models.semantics.traversal import BreadthFirst
-from ....models.semantics.walks import advance
 from ....traces import Trace
 from ....traces.replaying.verify import retake
 from ...core.source_files import raising_line
+from ...semantics import Outcome, PropertyEvaluator, PropertyFailed, State, Step, StepFailed, System
+from ...semantics.evaluator import violated_properties
+from ...semantics.properties import properties
+from ...semantics.recovery import RecoveryChecker
+from ...semantics.temporal import TemporalSpecification
+from ...semantics.traversal import BreadthFirst
+from ...semantics.walks import advance
 from ..vacuity.walks import list_initial_moments
 
 SLACK = 6

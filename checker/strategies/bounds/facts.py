@@ -15,7 +15,6 @@ from ....models.language.arithmetic import names_in
 from ....models.language.memo import once_per_check
 from ....models.language.parameters import dependent_parameters, source_parameters, without_derived
 from ....models.language.protocol import explicit_parameters
-from ....models.semantics.client_history import is_recorded_client
 from ... import ir
 from ...core import ANY, Parameters, SearchResult
 from ...ir.actors import find_actors, member_field_types
@@ -36,6 +35,7 @@ from ...ir.roles import (
     time_constants,
     voter_groups,
 )
+from ...semantics.client_history import is_recorded_client
 from .byzantine_sizes import Resilience, find_resilience
 from .indirect import list_indirect_bounds
 

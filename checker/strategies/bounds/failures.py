@@ -26,10 +26,6 @@ from ....models.language.diagnostics import Code, Diagnostic, FailingRun, name_l
 from ....models.language.never import NeverInvariant
 from ....models.language.protocol import as_instance_of, with_never
 from ....models.language.recovery import RecoveryGoal
-from ....models.semantics import Outcome, PropertyEvaluator, PropertyFailed, System
-from ....models.semantics.evaluator import violated_properties
-from ....models.semantics.properties import properties
-from ....models.semantics.recovery import Undecided
 from ....traces import Trace
 from ....traces.display.model_values import format_changes
 from ....traces.replaying.recovery import recovery_checker
@@ -49,6 +45,10 @@ from ...ir.size_failures import (
     sizes_behind_exception,
 )
 from ...reduction.abstraction import abstract_network
+from ...semantics import Outcome, PropertyEvaluator, PropertyFailed, System
+from ...semantics.evaluator import violated_properties
+from ...semantics.properties import properties
+from ...semantics.recovery import Undecided
 from ..traces.declared_clusters import replay_with_sizes
 from . import adjust
 from .experiments import OperationSearch, find_violation_with_wider_ranges

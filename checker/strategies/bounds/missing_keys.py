@@ -15,7 +15,6 @@ from ....models.language import ModelError, Protocol
 from ....models.language.excess import NETWORK, excess_of
 from ....models.language.external import is_external
 from ....models.language.parameters import source_parameters
-from ....models.semantics import Outcome, State, System
 from ....traces import Trace
 from ...core import ModelFailed
 from ...frontend import compile_model
@@ -23,6 +22,7 @@ from ...ir.parameter_kinds import find_parameter_kinds
 from ...ir.parameter_reads import ParameterReads
 from ...ir.type_bounds import own_nodes
 from ...loading.excess import with_excess
+from ...semantics import Outcome, State, System
 from .overrun_experiments import find_overrun, find_stop_at_lower_value
 
 

@@ -6,8 +6,8 @@ from ....models.language import ModelError, Protocol
 from ....models.language.excess import name_excess
 from ....models.language.parameters import source_parameters, without_derived
 from ....models.language.protocol import try_parameters
-from ....models.semantics import Cut, Outcome, StepFailed, System, Tried
 from ....traces import Replay, Trace, replay, write
+from ...semantics import Cut, Outcome, StepFailed, System, Tried
 
 NEEDS_EVERY_STEP = "deadlock", "stuck", "temporal"
 """The kinds of violation that also depend on the steps which the run does not take."""

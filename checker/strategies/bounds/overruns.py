@@ -29,7 +29,6 @@ from ....models.language.excess import NETWORK
 from ....models.language.external import is_external
 from ....models.language.refinement import refinements_of
 from ....models.language.tracing import TraceFunction, Tracing
-from ....models.semantics import Kind, Step, System
 from ....traces import Trace
 from ....traces.display.model_values import format_source_path
 from ... import ir
@@ -38,6 +37,7 @@ from ...definitions.compiled import source_name
 from ...frontend import compile_model
 from ...ir.parameter_flow import Located, ParameterFlow
 from ...ir.parameter_kinds import find_parameter_kinds
+from ...semantics import Kind, Step, System
 from .overrun_experiments import NEEDS_EVERY_STEP, fails_at_higher_value, find_overrun, find_stop_at_lower_value
 
 

@@ -6,8 +6,8 @@ from collections.abc import Iterator
 from dataclasses import replace
 from typing import NamedTuple
 
-from ....models.semantics.properties import properties
 from ...core.runs import Run, Walks
+from ...semantics.properties import properties
 from ..query import SearchQuery
 from . import adjust
 from .facts import Bounds

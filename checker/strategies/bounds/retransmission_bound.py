@@ -11,10 +11,10 @@ from itertools import islice
 from ....models.language import Bag, Fifo
 from ....models.language.diagnostics import Code, Diagnostic
 from ....models.language.protocol import as_instance_of
-from ....models.semantics import Outcome, PropertyEvaluator, PropertyFailed, State, System
-from ....models.semantics.retransmissions import declared_retransmissions, takes_retransmissions
 from ...core import FinishedRun, Options
 from ...ir import UnderWay, walk
+from ...semantics import Outcome, PropertyEvaluator, PropertyFailed, State, System
+from ...semantics.retransmissions import declared_retransmissions, takes_retransmissions
 from ..problem import CompiledProblem
 
 SAMPLE_STATES = 2_000

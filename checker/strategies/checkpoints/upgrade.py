@@ -14,11 +14,11 @@ from collections.abc import Mapping
 from ....models.language import LostDisk, RestoredDisk
 from ....models.language.origins import is_bundled_file
 from ....models.language.protocol import is_reassigned
-from ....models.semantics.retransmissions import declared_retransmissions
 from ...engines.distributed.checkpoints import StoredSearch
 from ...engines.distributed.manifest import SCHEMA_1, Manifest
 from ...ir import Program
 from ...ir.printer import show
+from ...semantics.retransmissions import declared_retransmissions
 from .identity import ENCODING_VERSION, MEANING, has_revised_semantics, installed_release
 
 TRUST_VARIABLE = "QUORATE_TRUST_CHECKPOINT"

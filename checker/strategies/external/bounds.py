@@ -10,11 +10,11 @@ from ....models.language import Crash, ModelError, Protocol
 from ....models.language.arithmetic import names_in
 from ....models.language.parameters import without_derived
 from ....models.language.protocol import try_parameters
-from ....models.semantics import System
-from ....models.semantics import domains as d
-from ....models.semantics.node_protocol import BadReply, from_json, parse_reply
-from ....models.semantics.shape import Shape
 from ...engines.external.activity import usage
+from ...semantics import System
+from ...semantics import domains as d
+from ...semantics.node_protocol import BadReply, from_json, parse_reply
+from ...semantics.shape import Shape
 
 STRAIGHT_WIDENINGS = (14, 6, 3, 1)
 """The amounts by which straight walks try to raise each bound."""

@@ -7,9 +7,6 @@ from contextlib import suppress
 
 from ....models.language import Protocol
 from ....models.language.diagnostics import Diagnostic
-from ....models.semantics import Outcome, Step, StepFailed
-from ....models.semantics.node_protocol import format_request
-from ....models.semantics.node_recovery import RECOVERY
 from ....traces import Moment, Trace
 from ....traces.replaying.recovery import find_silence
 from ...core import (
@@ -28,6 +25,9 @@ from ...engines.external.histories import not_deterministic
 from ...engines.external.shortening import Shortener
 from ...nodes.lifetime import asking_until
 from ...runtime.deadline import Deadline
+from ...semantics import Outcome, Step, StepFailed
+from ...semantics.node_protocol import format_request
+from ...semantics.node_recovery import RECOVERY
 from .jobs import Counterexample, Selection
 from .premises import find_premise, warn_of_failure
 

@@ -15,9 +15,6 @@ from typing import Any, NamedTuple
 
 from ....models.language import Crash, ModelError, Protocol
 from ....models.language.protocol import try_parameters
-from ....models.semantics import Cut, Outcome, PropertyEvaluator, Step, StepFailed, System
-from ....models.semantics.node_faults import fault_of
-from ....models.semantics.node_recovery import Silence
 from ...core import (
     COMPLETED,
     LimitExceeded,
@@ -36,6 +33,9 @@ from ...engines.external.paths import Found, take_alarms
 from ...engines.external.sampler import Sampler
 from ...engines.external.tables import Tables
 from ...engines.external.walker import Walker
+from ...semantics import Cut, Outcome, PropertyEvaluator, Step, StepFailed, System
+from ...semantics.node_faults import fault_of
+from ...semantics.node_recovery import Silence
 from .bounds import bound_names
 from .premises import find_premise
 

@@ -9,10 +9,10 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from ....models.language.diagnostics import Code, Diagnostic, FailingRun
-from ....models.semantics import Step, System
-from ....models.semantics.node_faults import POWER_LOSS, fault_of
-from ....models.semantics.node_recovery import RECOVERY, Silence
 from ....traces import Trace
+from ...semantics import Step, System
+from ...semantics.node_faults import POWER_LOSS, fault_of
+from ...semantics.node_recovery import RECOVERY, Silence
 
 
 def find_premise(system: System, steps: Sequence[Step], silence: Silence | None) -> str:

@@ -8,10 +8,6 @@ from collections.abc import Iterator
 from ....models.language import Crash, Protocol
 from ....models.language.arithmetic import names_in
 from ....models.language.diagnostics import Code, Diagnostic
-from ....models.semantics import System
-from ....models.semantics.node_faults import DISTURB
-from ....models.semantics.node_recovery import RECOVERY
-from ....models.semantics.properties import properties
 from ....traces import Recording
 from ...core import Statistics
 from ...engines.external.activity import Activity, milestones_of
@@ -20,6 +16,10 @@ from ...engines.external.rounds import Rounds
 from ...engines.external.sampler import Sampler
 from ...engines.external.straight import StraightWalker
 from ...engines.external.walker import Walker
+from ...semantics import System
+from ...semantics.node_faults import DISTURB
+from ...semantics.node_recovery import RECOVERY
+from ...semantics.properties import properties
 from .bounds import bound_names, raise_bounds, used_at_start, widen_for_straight_walks
 from .check import STRAIGHT_LENGTH, WALK_LENGTH
 from .jobs import Selection

@@ -19,9 +19,9 @@ from typing import Any, NamedTuple
 
 from ....models.language import External
 from ....models.language.diagnostics import Code, Diagnostic
-from ....models.semantics import System
-from ....models.semantics.node_protocol import DISCONNECT, excerpt
 from ...engines.external.activity import Activity, Input, Tally, descriptions_of, milestones_of
+from ...semantics import System
+from ...semantics.node_protocol import DISCONNECT, excerpt
 
 RECEIVE = "receive"
 

@@ -11,8 +11,6 @@ from dataclasses import replace
 from typing import Any
 
 from ....models.language.diagnostics import Diagnostic
-from ....models.semantics import Cut, Kind, Outcome, State, StepFailed, System
-from ....models.semantics.node_protocol import DISCONNECT
 from ....traces import Recording, Replay, Replayed, stale
 from ....traces import replay as follow
 from ....traces.display.encoded_values import format_envelope, is_reset
@@ -20,6 +18,8 @@ from ....traces.errors import TraceError
 from ....traces.replaying.matching import StepDisabled, match_step
 from ....traces.replaying.similarity import agree
 from ....traces.stored.states import encode_sent, encode_state
+from ...semantics import Cut, Kind, Outcome, State, StepFailed, System
+from ...semantics.node_protocol import DISCONNECT
 from .probe import doubt_fix
 
 RecordedStep = dict[str, Any]

@@ -12,11 +12,6 @@ from dataclasses import dataclass, field, replace
 
 from ....models.language import Protocol
 from ....models.language.diagnostics import Code, Diagnostic, checksum
-from ....models.semantics import System
-from ....models.semantics.external import ExternalTransitions
-from ....models.semantics.node_faults import FAULTS, POWER_LOSS
-from ....models.semantics.node_protocol import parse_reply
-from ....models.semantics.properties import properties
 from ....traces.display.model_values import format_bounds, pluralise
 from ...core import (
     COMPLETED,
@@ -39,6 +34,11 @@ from ...core.results.workload import Workload
 from ...core.run_kinds import SearchKind
 from ...core.runs import Frontier, Log, Outcome, Run, Scope, Search, Walks
 from ...engines.external.activity import Activity, descriptions_of
+from ...semantics import System
+from ...semantics.external import ExternalTransitions
+from ...semantics.node_faults import FAULTS, POWER_LOSS
+from ...semantics.node_protocol import parse_reply
+from ...semantics.properties import properties
 from .bounds import bound_names, raise_bounds, used_at_start
 from .jobs import Counterexample, Selection, Status
 from .progress import Gap, blocks_progress, list_equal_values, list_idle_inputs, list_missed_milestones, list_unanswered

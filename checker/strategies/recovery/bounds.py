@@ -5,13 +5,13 @@ from __future__ import annotations
 from ....models.language import Protocol
 from ....models.language.limits import declared_limits
 from ....models.language.parameters import source_parameters
-from ....models.semantics.recovery import RecoveryBounds
 from ...ir import Broadcast, Program, Send
 from ...ir.callgraph import walk_reachable
 from ...ir.parameter_kinds import find_parameter_kinds
 from ...ir.parameter_uses import IN_STEPS
 from ...ir.roles import ParameterRole, byzantine_thresholds, counter_bounds, time_constants
 from ...ir.stored_bounds import find_stored_bounds
+from ...semantics.recovery import RecoveryBounds
 from ..bounds.facts import Bounds
 
 

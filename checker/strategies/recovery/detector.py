@@ -5,13 +5,13 @@ from __future__ import annotations
 from collections.abc import Callable, Hashable
 from typing import TYPE_CHECKING
 
-from ....models.semantics import PropertyFailed, State
-from ....models.semantics.recovery import RecoveryChecker, Undecided
-from ....models.semantics.recovery.checker import UnknownStart
-from ....models.semantics.recovery.predicates import Down
 from ...core import LimitExceeded, Stop, StopReason
 from ...core.stored_state import StateReader, StoredState
 from ...runtime.meter import allowing, charge, work_done
+from ...semantics import PropertyFailed, State
+from ...semantics.recovery import RecoveryChecker, Undecided
+from ...semantics.recovery.checker import UnknownStart
+from ...semantics.recovery.predicates import Down
 from .machine_code import SECONDS_PER_STEP, SwitchingSearch
 from .undecided import Patience, describe_state
 

@@ -11,8 +11,6 @@ from typing import NamedTuple
 from ....models.language import ModelError
 from ....models.language.diagnostics import Diagnostic
 from ....models.language.recovery import RecoveryGoal
-from ....models.semantics import PropertyFailed, State, System
-from ....models.semantics.recovery import RecoveryChecker, RecoveryScope, Undecided
 from ....traces import Trace
 from ...core import (
     COMPLETED,
@@ -34,6 +32,8 @@ from ...engines.native.walks.simulation import NativeWalker
 from ...engines.reference import Walker
 from ...ir.parameter_kinds import find_parameter_kinds
 from ...runtime.meter import charge, measuring
+from ...semantics import PropertyFailed, State, System
+from ...semantics.recovery import RecoveryChecker, RecoveryScope, Undecided
 from ..bounds.facts import Bounds
 from ..bounds.failures import Dismissal, FailureJudge, replay_on_declared_clusters
 from ..exhaustive import Engine, run_on_engine

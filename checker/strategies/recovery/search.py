@@ -13,8 +13,6 @@ from dataclasses import replace
 
 from ....models.language.diagnostics import ENGINE_FALLBACKS, Code, Diagnostic, distinct_causes, select_warnings
 from ....models.language.parameters import without_derived
-from ....models.semantics import System
-from ....models.semantics.recovery.checker import HEADROOM
 from ....traces import Trace
 from ....traces.display.model_values import pluralise
 from ....traces.replaying.recovery import recovery_checker
@@ -40,6 +38,8 @@ from ...core.results.verdict import as_sample
 from ...core.run_kinds import SearchKind
 from ...core.runs import Log, Outcome, Run, Search, Walks
 from ...core.symmetry.canonical import Symmetry
+from ...semantics import System
+from ...semantics.recovery.checker import HEADROOM
 from ..schedules import Schedule, is_violation, perform_run
 from .headroom import warn_of_headroom
 from .runs import Checked, GoalRunner

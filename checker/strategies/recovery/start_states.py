@@ -11,10 +11,10 @@ from typing import NamedTuple
 
 from ....models.language import Bag
 from ....models.language.arithmetic import evaluate_bound
-from ....models.semantics import State
 from ....traces import Trace
 from ....traces.replaying.network_usage import find_repeats
 from ...core import Options, SearchResult
+from ...semantics import State
 from ..exhaustive import Engine, explore
 from ..network_levels import CHEAP_SEARCH
 from ..problem import CompiledProblem

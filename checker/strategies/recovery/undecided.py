@@ -11,13 +11,13 @@ from contextlib import suppress
 from dataclasses import replace
 
 from ....models.language import ModelError
-from ....models.semantics import Outcome as StepOutcome
-from ....models.semantics import State, StepFailed, System
-from ....models.semantics.recovery.predicates import Down
 from ....traces import Trace
 from ....traces.display.model_values import format_bounds
 from ....traces.replaying.recovery import list_changed_fields
 from ...core.runs import Outcome
+from ...semantics import Outcome as StepOutcome
+from ...semantics import State, StepFailed, System
+from ...semantics.recovery.predicates import Down
 from ..schedules import Schedule, perform_run
 
 QUICK_SECONDS = 2.0

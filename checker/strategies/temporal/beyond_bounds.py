@@ -16,15 +16,15 @@ from typing import NamedTuple
 from ....models.language import Bag, Fifo, ModelError, Protocol
 from ....models.language.parameters import without_derived
 from ....models.language.protocol import as_instance_of, try_parameters
-from ....models.semantics import Cut, Outcome, PropertyFailed, State, Step, System
-from ....models.semantics.raised_states import NotExtendable, RaisedStates
-from ....models.semantics.temporal import Atom, TemporalSpecification
 from ...core.labelled_graph import GOAL, OUTSIDE, PRUNED, LabelledGraph
 from ...ir import Order, walk
 from ...ir.callgraph import fields_read, reachable_functions
 from ...ir.parameter_kinds import find_parameter_kinds
 from ...ir.stored_bounds import find_stored_bounds
 from ...ir.type_bounds import parameters_read
+from ...semantics import Cut, Outcome, PropertyFailed, State, Step, System
+from ...semantics.raised_states import NotExtendable, RaisedStates
+from ...semantics.temporal import Atom, TemporalSpecification
 from ..bounds.facts import Bounds
 from .outlines import Outlines
 

@@ -24,8 +24,6 @@ from enum import Enum, auto
 from functools import cached_property
 from typing import NamedTuple
 
-from ....models.semantics import Step
-from ....models.semantics.temporal import Atom
 from ...core.labelled_graph import PRUNED, LabelledGraph
 from ...engines.native.base.linker import Kernel
 from ...engines.native.base.memory import RegionAllocator
@@ -35,6 +33,8 @@ from ...ir import Program
 from ...ir.parameter_kinds import find_parameter_kinds
 from ...ir.parameter_uses import Use
 from ...ir.roles import ParameterRole, byzantine_thresholds, time_constants
+from ...semantics import Step
+from ...semantics.temporal import Atom
 from ..bounds.facts import Bounds
 from .beyond_bounds import BeyondBounds, Continuation
 from .suspected_loop import SuspectedLoop

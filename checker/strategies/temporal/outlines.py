@@ -9,9 +9,9 @@ from itertools import chain
 from typing import Any
 
 from ....models.language import Bag, Fifo
-from ....models.semantics import Envelope, State
-from ....models.semantics import domains as d
-from ....models.semantics.shape import Shape
+from ...semantics import Envelope, State
+from ...semantics import domains as d
+from ...semantics.shape import Shape
 
 _Eraser = Callable[[Any], Hashable]
 

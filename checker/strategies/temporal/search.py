@@ -10,8 +10,6 @@ from functools import partial
 from ....models.language import ModelError
 from ....models.language.diagnostics import Code, Diagnostic, FailingRun
 from ....models.language.temporal import Operator
-from ....models.semantics import PropertyFailed
-from ....models.semantics.temporal import Atom, Formula, TemporalSpecification
 from ....traces import Trace
 from ....traces.moments import Kind
 from ...codegen.interfaces.packed_steps import FallbackRequired
@@ -47,6 +45,8 @@ from ...engines.native.cycles.search import Pattern
 from ...engines.native.cycles.state_graph import NativeGraph
 from ...engines.reference.graph import ReferenceGraph
 from ...runtime.resources import available_memory, memory_used
+from ...semantics import PropertyFailed
+from ...semantics.temporal import Atom, Formula, TemporalSpecification
 from ..bounds.retransmission_bound import can_flood, limit_network
 from ..exhaustive import Engine, aborted_run, describe_engine_fallback
 from ..problem import CompiledProblem

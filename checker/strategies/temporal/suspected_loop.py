@@ -10,13 +10,13 @@ from collections.abc import Mapping, Sequence
 from itertools import groupby
 from typing import NamedTuple
 
-from ....models.semantics import Step, System
 from ....traces.display.encoded_values import format_encoded_step
 from ....traces.moments import Reason
 from ....traces.replaying.lasso import explain_starved, list_starved, select_weakly_fair
 from ....traces.stored.steps import encode_step
 from ...core.labelled_graph import GOAL, PRUNED, LabelledGraph
 from ...engines.native.cycles.search import LassoPath
+from ...semantics import Step, System
 
 GOAL_SEARCH_NODES = 20_000
 """The nodes in which a path from a starved step to the goal is looked for."""

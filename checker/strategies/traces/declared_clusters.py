@@ -3,12 +3,12 @@
 from __future__ import annotations
 
 from ....models.language.protocol import try_parameters
-from ....models.semantics import System
 from ....traces import Trace
 from ....traces.replaying.network_usage import needed_capacity
 from ....traces.replaying.partial_replay import PartialReplayer
 from ...core import Parameters
 from ...reduction.abstraction import with_capacity
+from ...semantics import System
 
 
 def replay_with_sizes(trace: Trace, sizes: Parameters) -> Trace | None:

@@ -8,11 +8,11 @@ from random import Random
 from typing import Any
 
 from ....models.language import Crash
-from ....models.semantics import Kind, State, Step, System
-from ....models.semantics.domains import Renaming
 from ....traces import Trace
 from ....traces.replaying.partial_replay import PlannedStep, plan_steps, rename_steps
 from ...core.symmetry.orbits import list_members
+from ...semantics import Kind, State, Step, System
+from ...semantics.domains import Renaming
 
 Plan = list[PlannedStep]
 

@@ -6,13 +6,13 @@ from collections.abc import Callable, Iterable, Iterator
 from random import Random
 
 from ....models.language import ModelError
-from ....models.semantics import State, Step, System
 from ....traces import Trace
 from ....traces.replaying.partial_replay import PartialReplayer, plan_steps, rename_steps
 from ....traces.replaying.violations import ExpectedViolation
 from ...core import Parameters
 from ...core.property_price import PropertyPrice
 from ...runtime.meter import charge, check_allowance
+from ...semantics import State, Step, System
 from .edits import (
     FEW_VALUES,
     Plan,

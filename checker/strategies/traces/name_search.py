@@ -12,10 +12,10 @@ from difflib import SequenceMatcher
 from typing import NamedTuple
 
 from ....models.language import ModelError, Protocol
-from ....models.semantics import System
 from ....traces import Recording
 from ....traces.replaying.updating.following import Followed
 from ....traces.replaying.updating.translation import Answers, Name, Translation, cluster_of, rename_parameters
+from ...semantics import System
 
 SIMILAR = 0.6
 """The similarity of two names from which it counts."""

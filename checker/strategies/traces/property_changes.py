@@ -13,8 +13,6 @@ from dataclasses import replace
 from ....models.language import Protocol
 from ....models.language.diagnostics import Code, Diagnostic, FailingRun
 from ....models.language.recovery import recovery_goals
-from ....models.semantics import PropertyFailed, System
-from ....models.semantics.properties import evaluate_predicate
 from ....traces import Recording, Replay, Replayed
 from ...definitions.compiled import list_uses
 from ...definitions.model import Definitions
@@ -22,6 +20,8 @@ from ...definitions.parts import Part, Role, list_causes, list_names
 from ...definitions.stored import Edits, find_edits
 from ...ir import Assert, Program
 from ...ir.callgraph import walk_reachable
+from ...semantics import PropertyFailed, System
+from ...semantics.properties import evaluate_predicate
 from .recorded_violation import LastStep, is_fixed_through_shared_code, judge_last_step
 
 _UPDATE = "if it can still catch that bug, run quorate traces update"

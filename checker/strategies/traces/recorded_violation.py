@@ -7,8 +7,6 @@ from collections.abc import Iterator, Mapping, Sequence
 from enum import Enum, auto
 from typing import Any
 
-from ....models.semantics import Outcome, PropertyFailed, State, System
-from ....models.semantics.timers.timing import is_generated_file
 from ....traces import Recording, TraceError
 from ....traces.replaying.matching import StepDisabled, match_step
 from ....traces.replaying.violations import ExpectedViolation
@@ -17,6 +15,8 @@ from ...frontend.declarations.source import SourceIndex
 from ...ir import Function, Parameter, Program, walk
 from ...ir.callgraph import fields_read, reachable_functions
 from ...ir.roles import protocol_constants
+from ...semantics import Outcome, PropertyFailed, State, System
+from ...semantics.timers.timing import is_generated_file
 
 
 class LastStep(Enum):

@@ -16,7 +16,6 @@ from ....models.language.memo import unchanging_models
 from ....models.language.parameter_constraints import add_tied_bounds
 from ....models.language.parameters import format_parameter_value, without_derived
 from ....models.language.protocol import try_parameters
-from ....models.semantics import System
 from ....traces import Recording, Replay, Replayed, Source, open_recording, recorded_parameters, stale, write
 from ....traces import replay as follow
 from ....traces.replaying.similarity import describe_missing_name
@@ -28,6 +27,7 @@ from ...loading.excess import ROOMS, with_excess, with_named_excess
 from ...loading.trace_matching import with_recorded_proofs
 from ...nodes.lifetime import closing_nodes
 from ...reduction.abstraction import with_capacity
+from ...semantics import System
 from ..bounds.overruns import excuse_partial_room
 from ..recovery.bounds import recovery_bounds
 from .property_changes import blame_the_property, judge_fixed

@@ -8,8 +8,6 @@ from functools import partial
 from typing import NamedTuple
 
 from ....models.language import ModelError
-from ....models.semantics import PropertyEvaluator, System
-from ....models.semantics.properties import properties
 from ....traces import Header, Recording, Trace
 from ...core import (
     FinishedRun,
@@ -24,6 +22,8 @@ from ...core import (
 )
 from ...engines.reference import ReferenceExplorer
 from ...runtime.meter import measuring
+from ...semantics import PropertyEvaluator, System
+from ...semantics.properties import properties
 from ..exhaustive import explore
 from ..problem import compile_problem
 from ..unbounded_network import check_unbounded, has_messages

@@ -11,7 +11,6 @@ from functools import cached_property, partial
 from ....models.language import ModelError
 from ....models.language.external import is_external
 from ....models.language.protocol import source_class
-from ....models.semantics import System
 from ....traces import Source, Trace
 from ...core import (
     Ceiling,
@@ -36,6 +35,7 @@ from ...ir.roles import ParameterRole
 from ...nodes.lifetime import asking_until, closing_nodes
 from ...runtime.cache import caching_on_disk
 from ...runtime.meter import allowing, check_allowance
+from ...semantics import System
 from ..bounds.facts import Bounds
 from .edits import FEW_VALUES
 from .local_search import LocalSearch

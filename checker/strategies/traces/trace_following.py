@@ -10,8 +10,6 @@ from typing import NamedTuple
 from ....models.language import ModelError, Protocol
 from ....models.language.parameter_constraints import add_tied_bounds
 from ....models.language.parameters import without_derived
-from ....models.semantics import System
-from ....models.semantics.properties import properties
 from ....traces import Recording, recorded_parameters
 from ....traces.replaying.updating.following import Followed, Guidance, follow
 from ....traces.replaying.updating.translation import Translation, rename_title
@@ -20,6 +18,8 @@ from ...definitions.stored import list_recorded_steps, match_step_code
 from ...frontend import compile_model
 from ...ir.parameter_kinds import find_parameter_kinds
 from ...ir.roles import ParameterRole, classify_parameters
+from ...semantics import System
+from ...semantics.properties import properties
 from .name_search import Attempt, NameSearch, Suggested
 from .recorded_violation import LastStep, judge_last_step
 from .replay import MAX_BOUND_INCREASES

@@ -21,8 +21,6 @@ from ....models.language.external import is_external
 from ....models.language.memo import unchanging_models
 from ....models.language.recovery import recovery_goals
 from ....models.language.temporal import temporal_declarations
-from ....models.semantics import System
-from ....models.semantics.properties import properties
 from ....traces import Recording, Replay, Replayed, Source, Trace, open_recording, retrace, write
 from ....traces.replaying.updating.alignment import align
 from ....traces.replaying.updating.translation import fields_by_owner, rename_parameters
@@ -30,6 +28,8 @@ from ....traces.stored.files import encode_parameters, write_recording
 from ...core import verify_and_explain
 from ...definitions.stored import describe_property, find_edits, rename_definition, with_definition
 from ...frontend import compile_model
+from ...semantics import System
+from ...semantics.properties import properties
 from .name_search import SIMILAR, Attempt, guess_parameters
 from .property_changes import CHANGED_PROPERTY, OTHER_SCHEME
 from .recorded_violation import LastStep, judge_last_step

@@ -15,12 +15,12 @@ from ....models.language.decorators import MethodRole, methods_with_role
 from ....models.language.diagnostics import Code, Diagnostic
 from ....models.language.errors import place_of
 from ....models.language.protocol import source_class
-from ....models.semantics import Outcome, State, Step, System
-from ....models.semantics.lineage import is_bundled_protocol
-from ....models.semantics.walks import advance, candidate_steps
 from ....traces import Moment
 from ....traces.display.model_values import format_source_path
 from ...ir.changes import unchanged_protocols
+from ...semantics import Outcome, State, Step, System
+from ...semantics.lineage import is_bundled_protocol
+from ...semantics.walks import advance, candidate_steps
 from .walks import take_walk
 
 WALKS = 60

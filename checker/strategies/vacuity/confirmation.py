@@ -14,8 +14,6 @@ from itertools import combinations
 from ....models.language import Bag, Fifo, MessageSet, Protocol
 from ....models.language.protocol import try_parameters
 from ....models.language.recovery import RecoveryGoal
-from ....models.semantics import PropertyEvaluator, State, System
-from ....models.semantics.recovery.predicates import GoalPredicates
 from ...core import (
     Doubt,
     NotReducible,
@@ -32,6 +30,8 @@ from ...core import (
 from ...core.results.fault_model import fault_titles
 from ...core.results.vacuity import ALL_VACUOUS, MAX_INCREASE, describe_idle, describe_vacuous
 from ...ir.roles import message_only_bounds
+from ...semantics import PropertyEvaluator, State, System
+from ...semantics.recovery.predicates import GoalPredicates
 from ..problem import CompiledProblem
 from .probes import Probe, Targets, exhaustive_probes, pursue
 

@@ -10,13 +10,13 @@ from typing import NamedTuple
 from ....models.language import Map, Place
 from ....models.language.fields import StorageClass
 from ....models.language.records import is_record_like, record_fields
-from ....models.semantics import State, System
-from ....models.semantics.domains import Domain, EnumDomain, MapDomain, present_entries
-from ....models.semantics.shape import ProcessShape, Shape
 from ... import ir
 from ...ir.callgraph import fields_written, reachable_functions, walk_reachable
 from ...ir.emptiness import stays_empty
 from ...ir.value_flow import Value, ValueFlow
+from ...semantics import State, System
+from ...semantics.domains import Domain, EnumDomain, MapDomain, present_entries
+from ...semantics.shape import ProcessShape, Shape
 
 
 class Slot(NamedTuple):

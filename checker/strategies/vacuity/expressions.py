@@ -12,8 +12,8 @@ from typing import Any
 from ....models.language import Map
 from ....models.language.literals import StringLiteral
 from ....models.language.never import NeverInvariant
-from ....models.semantics import System
-from ....models.semantics import domains as d
+from ...semantics import System
+from ...semantics import domains as d
 from .derivation import DerivedWitness, cases_of
 
 

@@ -14,11 +14,11 @@ from typing import NamedTuple
 
 from ....models.language import ModelError
 from ....models.language.diagnostics import Code, Diagnostic
-from ....models.semantics import PropertyFailed, System
-from ....models.semantics.client_history import FAILURES, PAST, TIMEOUTS
 from ....traces.explanation.operations import records_operations
 from ...ir import Program
 from ...ir.callgraph import fields_read
+from ...semantics import PropertyFailed, System
+from ...semantics.client_history import FAILURES, PAST, TIMEOUTS
 from ..bounds.facts import Bounds
 from .expressions import NeverWitnessed
 from .invocations import warn_about_calls

@@ -9,10 +9,10 @@ from itertools import islice
 from operator import or_
 
 from ....models.language.diagnostics import Code, drop_warnings
-from ....models.semantics import Step, System
-from ....models.semantics.state import Locals
 from ...core import Options, Reduction, SearchResult, StopReason, Verdict
 from ...core.results.vacuity import describe_idle
+from ...semantics import Step, System
+from ...semantics.state import Locals
 from ..problem import CompiledProblem
 from .probes import Targets, exhaustive_probes, pursue
 

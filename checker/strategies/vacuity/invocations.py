@@ -14,12 +14,12 @@ from typing import NamedTuple
 from ....models.language import ModelError
 from ....models.language.diagnostics import Code, Diagnostic
 from ....models.language.protocol import with_never
-from ....models.semantics import PropertyFailed, System
-from ....models.semantics.client_history import FAILURES, INVOCATIONS, HistoryReader
 from ....traces import Moment, Trace
 from ... import ir
 from ...core import Limits, Options, TracePrefix
 from ...ir.callgraph import fields_written
+from ...semantics import PropertyFailed, System
+from ...semantics.client_history import FAILURES, INVOCATIONS, HistoryReader
 from ..exhaustive import explore
 from ..problem import compile_problem
 from .expressions import NeverWitnessed

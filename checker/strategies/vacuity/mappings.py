@@ -20,13 +20,13 @@ from ....models.language.errors import JOINER
 from ....models.language.fields import StorageClass
 from ....models.language.never import NeverInvariant
 from ....models.language.refinement import refinements_of
-from ....models.semantics import Outcome, PropertyFailed, State, System
-from ....models.semantics.walks import advance, list_steps
 from ....traces.explanation.abstract_steps import AbstractView
 from ... import ir
 from ...core import Doubt, SearchResult
 from ...core.results.vacuity import describe_vacuous
 from ...ir.callgraph import walk_reachable
+from ...semantics import Outcome, PropertyFailed, State, System
+from ...semantics.walks import advance, list_steps
 from .search import FIRST_WALKS, MORE_WALKS, Seek, is_decisive, seek_witness
 from .walks import list_initial_moments, take_walk, widen
 

@@ -9,8 +9,6 @@ from dataclasses import dataclass, field, replace
 from functools import partial
 from typing import NamedTuple
 
-from ....models.semantics import PropertyEvaluator, State
-from ....models.semantics.steps import DUPLICATE
 from ...core import (
     COMPLETED,
     FinishedRun,
@@ -28,6 +26,8 @@ from ...engines.native.walks.linking import WALK_KERNELS
 from ...engines.native.walks.simulation import NativeWalker
 from ...engines.reference import Walker
 from ...runtime.meter import charge, uncounted, work_done
+from ...semantics import PropertyEvaluator, State
+from ...semantics.steps import DUPLICATE
 from ..exhaustive import Engine, make_reference_explorer, run_on_engine
 from ..problem import CompiledProblem
 

@@ -8,9 +8,9 @@ from itertools import islice
 from random import Random
 
 from ....models.language.diagnostics import Code, select_warnings
-from ....models.semantics import Cut, Outcome, State, Step, System
 from ...core import ANY, SearchResult
 from ...core.results.vacuity import describe_idle
+from ...semantics import Cut, Outcome, State, Step, System
 from ..problem import CompiledProblem
 from .walks import REVIEW_STEPS, WalkAllowance
 

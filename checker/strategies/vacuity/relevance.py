@@ -17,11 +17,11 @@ from functools import cached_property
 from random import Random
 from typing import Any
 
-from ....models.semantics import Envelope, PropertyEvaluator, PropertyFailed, State, Step, System
-from ....models.semantics.network import NetworkFull
-from ....models.semantics.random_values import LONGEST, draw_value
 from ... import ir
 from ...ir.callgraph import fields_read, reachable_functions
+from ...semantics import Envelope, PropertyEvaluator, PropertyFailed, State, Step, System
+from ...semantics.network import NetworkFull
+from ...semantics.random_values import LONGEST, draw_value
 from .derivation import DerivedWitness, Slot, is_ghost
 from .lines import Reads
 

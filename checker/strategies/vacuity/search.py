@@ -18,11 +18,11 @@ from ....models.language import ModelError, Place
 from ....models.language.diagnostics import Diagnostic
 from ....models.language.literals import StringLiteral
 from ....models.language.never import NeverInvariant
-from ....models.semantics import Outcome, PropertyFailed, State, Step, System
 from ....traces.display.model_values import format_source_path, show
 from ...core import ModelFailed, SearchResult
 from ...core.results.vacuity import describe_vacuous
 from ...ir import Program
+from ...semantics import Outcome, PropertyFailed, State, Step, System
 from .derivation import Assignments, DerivedWitness, Slot, derive_witnesses
 from .expressions import never_any
 from .relevance import Relevance

@@ -11,11 +11,11 @@ from itertools import islice
 from random import Random
 
 from ....models.language import ModelError
-from ....models.semantics import Outcome, State, Step, System
-from ....models.semantics.domains import SparseMap
-from ....models.semantics.walks import advance, delivery_of, list_steps, shuffle_steps, swarm_weights
 from ....traces import Moment
 from ...ir import Program
+from ...semantics import Outcome, State, Step, System
+from ...semantics.domains import SparseMap
+from ...semantics.walks import advance, delivery_of, list_steps, shuffle_steps, swarm_weights
 from ..bounds import adjust
 from ..bounds.facts import Bounds
 

@@ -8,8 +8,6 @@ from itertools import pairwise
 from typing import Any, NamedTuple
 
 from ....models.language import ModelError
-from ....models.semantics.domains import EnumDomain
-from ....models.semantics.instance import Instance
 from ....traces import Recording, name_of
 from ....traces.replaying.updating.alignment import align
 from ....traces.stored.steps import title_of
@@ -18,6 +16,8 @@ from ...definitions.declarations import walk_domain
 from ...definitions.model import Definitions
 from ...loading.model_errors import convert_model_errors
 from ...runtime.cache import caching_on_disk
+from ...semantics.domains import EnumDomain
+from ...semantics.instance import Instance
 from ..compare.limits import list_domains
 from ..compare.weakening import Weakening
 from ..saved_traces import read_saved_trace

@@ -12,8 +12,6 @@ from typing import NamedTuple
 
 from ....models.language import ModelError
 from ....models.language.diagnostics import Code, Diagnostic
-from ....models.semantics import PropertyEvaluator, System
-from ....models.semantics.properties import properties
 from ...core import FinishedRun, Options, Problem, Result, Statistics, Stop, StopReason, symmetry_of
 from ...core.results.proof import Proof
 from ...pipeline.budget import REPORT_SECONDS
@@ -22,6 +20,8 @@ from ...pipeline.phases import CheckLog
 from ...reporting.formats import CaseOutcome, ReportCase
 from ...runtime.pool import WorkerPool
 from ...runtime.resources import divide_memory
+from ...semantics import PropertyEvaluator, System
+from ...semantics.properties import properties
 from ...strategies.problem import add_never_property
 from .entry import ConfiguredCheck
 from .next_steps import with_next_step

@@ -10,11 +10,11 @@ from contextlib import suppress
 from pathlib import Path
 
 from ....models.language import ModelError
-from ....models.semantics import Step
 from ....traces import Recording
 from ...definitions.stored import KINDS, find_edits
 from ...loading.git import GitError, git
 from ...loading.model_errors import convert_model_errors
+from ...semantics import Step
 from ..compare.definitions import judge_definitions
 from ..compare.implication.answers import Answer
 from ..saved_traces import read_saved_trace

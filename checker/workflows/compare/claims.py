@@ -19,13 +19,13 @@ from ....models.language.arithmetic import evaluate_bound, names_in
 from ....models.language.domains import Bound
 from ....models.language.limits import is_limit
 from ....models.language.parameters import dependent_parameters, override_parameters, without_derived
-from ....models.semantics import domains as d
 from ....traces.display.model_values import format_bounds
 from ...definitions.declarations import walk_domain
 from ...definitions.parts import rename, split_name
 from ...ir.callgraph import walk_reachable
 from ...ir.parameter_kinds import ParameterKind
 from ...ir.parameter_reads import ParameterReads
+from ...semantics import domains as d
 from .limits import START, Limit, list_domains
 from .pair import RAISE, Pair
 from .side import Side

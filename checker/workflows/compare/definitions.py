@@ -5,11 +5,11 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from typing import Literal, NamedTuple
 
-from ....models.semantics.timers.timing import HIDDEN
 from ...definitions.interpreted import with_attributes
 from ...definitions.model import Key
 from ...definitions.monitors import list_monitored
 from ...definitions.parts import Changes, Part, list_causes, list_changes, split_name
+from ...semantics.timers.timing import HIDDEN
 from .implication.answers import Answer, Decision
 from .pair import Pair
 from .weakening import Weakening

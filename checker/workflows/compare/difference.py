@@ -5,13 +5,13 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 
-from ....models.semantics import Cut, Outcome, StepFailed
 from ....traces import Moment, Trace
 from ....traces.errors import Json
 from ....traces.explanation.disabled import describe_step_failure, explain_disabled
 from ....traces.replaying.matching import StepDisabled, match_step
 from ....traces.stored.evidence import encode_step_in, find_evidence
 from ....traces.stored.steps import encode_step
+from ...semantics import Cut, Outcome, StepFailed
 from .lockstep import Divergence, Lockstep
 
 

@@ -9,16 +9,16 @@ from enum import Enum
 from typing import Any
 
 from ....models.language import Crash, Fifo, Map, Ref, Symbol
-from ....models.semantics import Envelope, State, Step, System
-from ....models.semantics.domains import NamedDomain
-from ....models.semantics.domains.sparse_map import SparseMap
-from ....models.semantics.timers.running import running_timers
-from ....models.semantics.timers.timing import declared_only
 from ....traces.display.encoded_values import format_encoded
 from ....traces.stored.states import encode_state
 from ....traces.stored.steps import MESSAGE_KINDS
 from ...definitions.compiled import member_name
 from ...definitions.parts import NO_RENAMES, Renames, rename, split_name
+from ...semantics import Envelope, State, Step, System
+from ...semantics.domains import NamedDomain
+from ...semantics.domains.sparse_map import SparseMap
+from ...semantics.timers.running import running_timers
+from ...semantics.timers.timing import declared_only
 
 FieldNames = Mapping[str, frozenset[str]]
 """Field names by owner: the protocol (""), a cluster, a record or message class, `faults` or `network`."""

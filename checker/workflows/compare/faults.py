@@ -11,10 +11,10 @@ from collections.abc import Iterator
 from typing import Any, NamedTuple, assert_never
 
 from ....models.language import Crash, Ref
-from ....models.semantics import Kind
-from ....models.semantics.faults import ByzantineSemantics, CrashSemantics, PartitionSemantics
-from ....models.semantics.instance import Instance
 from ...definitions.parts import Renames, rename
+from ...semantics import Kind
+from ...semantics.faults import ByzantineSemantics, CrashSemantics, PartitionSemantics
+from ...semantics.instance import Instance
 
 FaultStates = tuple[Any, ...]
 """The state of each fault of one kind."""

@@ -10,15 +10,15 @@ from ....models.language import Bag, Byzantine, Fifo, MessageSet
 from ....models.language.limits import declared_bounds
 from ....models.language.parameters import dependent_parameters
 from ....models.language.recovery import recovery_goals
-from ....models.semantics import domains as d
-from ....models.semantics.instance import Instance
-from ....models.semantics.shape import Shape
-from ....models.semantics.timers.timing import declared_only
 from ... import ir
 from ...definitions.declarations import list_choices, list_fields, walk_domain
 from ...definitions.parts import Renames, make_name, rename
 from ...ir.parameter_kinds import ParameterKind
 from ...ir.type_bounds import parameters_read
+from ...semantics import domains as d
+from ...semantics.instance import Instance
+from ...semantics.shape import Shape
+from ...semantics.timers.timing import declared_only
 from ...strategies.bounds.facts import Bounds
 from .pair import Pair
 from .side import Side

@@ -6,13 +6,13 @@ from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
 from typing import Any, NamedTuple
 
-from ....models.semantics import Cut, Outcome, State, Step, StepFailed, System, Tried
-from ....models.semantics.steps import DUPLICATE
-from ....models.semantics.timers.timing import HIDDEN
 from ....traces import Moment
 from ...core import Limits, Progress, Statistics, symmetry_of
 from ...definitions.parts import NO_RENAMES, Renames
 from ...runtime.stop import Stop, run_until_stopped
+from ...semantics import Cut, Outcome, State, Step, StepFailed, System, Tried
+from ...semantics.steps import DUPLICATE
+from ...semantics.timers.timing import HIDDEN
 from .encoding import Encoder, fields_of
 from .pair import Pair
 

@@ -8,8 +8,8 @@ from typing import Any
 
 from ....models.language import Map
 from ....models.language.records import is_record_like, record_fields
-from ....models.semantics.domains.sparse_map import SparseMap
 from ....traces.display.model_values import show
+from ...semantics.domains.sparse_map import SparseMap
 from .encoding import encode_value
 
 MAX_VALUE_WIDTH = 100

@@ -7,8 +7,8 @@ from functools import cached_property
 from ....models.language.parameter_constraints import add_tied_bounds
 from ....models.language.parameters import without_derived
 from ....models.language.protocol import try_parameters
-from ....models.semantics.instance import Instance
 from ...definitions.parts import infer_renames, rename, split_name
+from ...semantics.instance import Instance
 from .implication.answers import Implications
 from .side import Side
 from .version import raise_bounds

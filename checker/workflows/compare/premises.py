@@ -9,14 +9,14 @@ from typing import Any
 
 from ....models.language.faults import Byzantine, Fault
 from ....models.language.records import is_signed
-from ....models.semantics import Outcome, State, Step, System
-from ....models.semantics.instance import Instance
 from ....traces.display.encoded_values import format_encoded_step
 from ....traces.display.model_values import format_bounds, pluralise
 from ....traces.stored.states import encode_state
 from ....traces.stored.steps import encode_step
 from ...definitions.compiled import owners_of
 from ...definitions.parts import NO_RENAMES, Renames, rename
+from ...semantics import Outcome, State, Step, System
+from ...semantics.instance import Instance
 from .encoding import Encoder, describe_fields
 from .faults import list_lost_faults
 from .limits import list_changed_kinds, list_lower_bounds, list_narrower_limits, list_narrower_network

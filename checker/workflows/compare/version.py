@@ -14,12 +14,12 @@ from ....models.language.parameters import format_parameter_value, parameter_typ
 from ....models.language.protocol import cluster_classes, explicit_parameters, try_parameters, with_explicit
 from ....models.language.recovery import recovery_functions
 from ....models.language.sources import nested_code
-from ....models.semantics.retransmissions import takes_retransmissions, with_retransmissions
 from ...frontend import ModelErrors, compile_model
 from ...ir.roles import ParameterRole, classify_parameters, protocol_constants
 from ...loading.importing import ModuleScope
 from ...loading.model import WITH, LoadedModel, load
 from ...loading.parameters import defaults, instantiate_model
+from ...semantics.retransmissions import takes_retransmissions, with_retransmissions
 from ...strategies.bounds.facts import Bounds
 from .encoding import encode_value
 from .opened_files import record_opened_files

@@ -10,10 +10,10 @@ from typing import Any
 from ....models.language import ModelError, Protocol, Ref
 from ....models.language.decorators import MethodRole, methods_with_role
 from ....models.language.protocol import cluster_classes
-from ....models.semantics import StepFailed, System
-from ....models.semantics.retransmissions import with_retransmissions
 from ....traces import Trace, verify
 from ...core import SelfCheckFailed
+from ...semantics import StepFailed, System
+from ...semantics.retransmissions import with_retransmissions
 from .bounds import CostBounds
 from .crash_points import CrashPoints
 from .lockstep import RunPrefix

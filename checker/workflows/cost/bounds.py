@@ -7,13 +7,13 @@ from itertools import combinations_with_replacement
 
 from ....models.language import Crash, ModelError, Protocol
 from ....models.language.arithmetic import names_in
-from ....models.semantics import State, System
 from ...frontend import compile_model
 from ...ir.callgraph import reachable_functions
 from ...ir.expressions import Parameter
 from ...ir.program import Program
 from ...ir.roles import ParameterRole, byzantine_thresholds, classify_parameters, history_only_bounds
 from ...ir.walk import walk
+from ...semantics import State, System
 
 AMPLE_CAPACITY = 1000
 

@@ -9,9 +9,9 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 from typing import NamedTuple
 
-from ....models.semantics import Envelope, Kind, Outcome, State, Step, System
 from ....traces import Moment
 from ....traces.stored.steps import make_message_step
+from ...semantics import Envelope, Kind, Outcome, State, Step, System
 from .lockstep import RunPrefix
 from .stages import Stage
 

@@ -10,9 +10,9 @@ from typing import Any
 
 from ....models.language import Ref
 from ....models.language.decorators import CostRole
-from ....models.semantics import Envelope, Kind, Outcome, State, Step, System
-from ....models.semantics.inbox import Inbox, audible
 from ....traces import Moment
+from ...semantics import Envelope, Kind, Outcome, State, Step, System
+from ...semantics.inbox import Inbox, audible
 from .roles import RequestRoles
 from .symmetry import ProcessSymmetry
 

@@ -12,10 +12,10 @@ from typing import Any
 from ....models.language import Ref
 from ....models.language.decorators import CostRole
 from ....models.language.records import is_signed
-from ....models.semantics import Envelope, Kind, State, System
-from ....models.semantics.inbox import Inbox, audible
-from ....models.semantics.local_transitions import Effect, LocalTransition
-from ....models.semantics.state import Locals
+from ...semantics import Envelope, Kind, State, System
+from ...semantics.inbox import Inbox, audible
+from ...semantics.local_transitions import Effect, LocalTransition
+from ...semantics.state import Locals
 from .roles import ProcessStatus, RequestRoles
 
 MAX_DELIVERIES = 12_000

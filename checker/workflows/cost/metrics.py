@@ -8,10 +8,10 @@ from itertools import pairwise
 from typing import Any
 
 from ....models.language import Ref
-from ....models.semantics import Envelope
-from ....models.semantics.inbox import Inbox, audible
 from ....traces import Trace
 from ....traces.explanation.message_flow import track_messages
+from ...semantics import Envelope
+from ...semantics.inbox import Inbox, audible
 
 
 def count_delays(trace: Trace, since: int) -> int:

@@ -7,7 +7,7 @@ from enum import Enum
 from functools import partial
 
 from ....models.language.decorators import CostRole
-from ....models.semantics import Envelope, Kind, Outcome, State, System
+from ...semantics import Envelope, Kind, Outcome, State, System
 from .lockstep import RoundSearch, RunPrefix
 from .lower_bound import LatencyBound
 from .roles import ProcessStatus

@@ -8,10 +8,10 @@ from typing import Any
 from ....models.language import ModelError, Protocol, Ref
 from ....models.language.decorators import CostRole, find_cost_method, has_cost_role
 from ....models.language.errors import place_of
-from ....models.semantics import State, Step, System
-from ....models.semantics.inbox import Inbox
-from ....models.semantics.local_transitions import Effect
-from ....models.semantics.state import Locals
+from ...semantics import State, Step, System
+from ...semantics.inbox import Inbox
+from ...semantics.local_transitions import Effect
+from ...semantics.state import Locals
 
 ProcessStatus = Callable[[CostRole, Ref[Any]], bool]
 """Predicate for whether a process can take a request, knows a decision or has its answer."""

@@ -10,9 +10,9 @@ from typing import Any
 from ....models.language import Ref
 from ....models.language.decorators import CostRole
 from ....models.language.faults import counted_faults
-from ....models.semantics import Kind, Outcome, Step, System
 from ....traces import Moment
 from ....traces.explanation.phases import get_declared_phase
+from ...semantics import Kind, Outcome, Step, System
 from .lockstep import MAX_ROUNDS, RoundSearch, RunPrefix
 from .lower_bound import LatencyBound
 from .milestones import Milestone, MilestoneTest, make_milestone_test

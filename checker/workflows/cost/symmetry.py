@@ -8,8 +8,8 @@ from itertools import combinations
 from typing import Any
 
 from ....models.language import Ref
-from ....models.semantics import State, System
 from ...core.symmetry.permutations import StatePermutation
+from ...semantics import State, System
 
 
 class ProcessSymmetry:

@@ -9,8 +9,8 @@ from math import comb
 from typing import Any, NamedTuple
 
 from ....models.language import Ref
-from ....models.semantics import State, System
 from ....traces import Trace
+from ...semantics import State, System
 from .lockstep import RunPrefix
 from .recovery import RecoveryOutcome, RecoverySearch
 from .stages import Stage

@@ -10,9 +10,6 @@ from typing import Any, NamedTuple
 
 from ....models.language import Byzantine
 from ....models.language.arithmetic import names_in
-from ....models.semantics import Envelope, Kind, State, Step, System
-from ....models.semantics.domains import combinations
-from ....models.semantics.shape import MethodShape
 from ....traces import Reason
 from ....traces.display.encoded_values import format_envelope
 from ....traces.display.model_values import show
@@ -20,6 +17,9 @@ from ....traces.explanation.disabled import explain_disabled
 from ....traces.replaying.matching import StepDisabled
 from ....traces.stored.states import encode_envelope
 from ....traces.stored.steps import get_step_parameters, make_message_step
+from ...semantics import Envelope, Kind, State, Step, System
+from ...semantics.domains import combinations
+from ...semantics.shape import MethodShape
 from .walks import WalkNavigator
 
 MAX_ARGUMENT_SAMPLES = 24

@@ -8,7 +8,6 @@ from threading import RLock
 from typing import Any
 
 from ....models.language import ModelError, Protocol
-from ....models.semantics import Cut, Outcome, PropertyFailed, State, Step, StepFailed, System, Tried
 from ....traces import (
     ASSUMED,
     EXPORTERS,
@@ -31,6 +30,7 @@ from ....traces.export.viewer_data import build_viewer_data
 from ....traces.stored.evidence import encode_step_in, find_evidence
 from ...frontend import compile_model
 from ...ir.roles import ParameterRole, classify_parameters
+from ...semantics import Cut, Outcome, PropertyFailed, State, Step, StepFailed, System, Tried
 from ...strategies.traces.replay import MAX_BOUND_INCREASES
 from ...strategies.traces.replay import replay as replay_with_room
 from .disabled import list_disabled_steps

@@ -6,11 +6,11 @@ from collections.abc import Container, Iterator
 from dataclasses import dataclass, replace
 from enum import Enum
 
-from ....models.semantics import Property, PropertyEvaluator, PropertyFailed, State, StepFailed
-from ....models.semantics.properties import witnesses
 from ....traces import Reason, Trace, explained
 from ....traces.explanation.why import explain_failure
 from ...core.counterexamples.finding import FindingKind, failed_step
+from ...semantics import Property, PropertyEvaluator, PropertyFailed, State, StepFailed
+from ...semantics.properties import witnesses
 from .walks import WalkNavigator
 
 

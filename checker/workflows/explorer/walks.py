@@ -8,9 +8,9 @@ from functools import lru_cache
 from itertools import islice
 
 from ....models.language import ModelError
-from ....models.semantics import Cut, Kind, Outcome, State, Step, StepFailed, System, Tried
-from ....models.semantics.traversal import BreadthFirst
 from ....traces import Moment, Trace
+from ...semantics import Cut, Kind, Outcome, State, Step, StepFailed, System, Tried
+from ...semantics.traversal import BreadthFirst
 
 StepIndices = tuple[int, ...]
 """The index of the initial state, then of each step in the fixed order of `System.attempts`."""

@@ -14,12 +14,12 @@ from random import Random
 from typing import NamedTuple
 
 from ....models.language import ModelError, Protocol
-from ....models.semantics import Outcome, PropertyFailed, State, Step, System
-from ....models.semantics.traversal import BreadthFirst
 from ....traces.display.encoded_values import format_whole_step
 from ....traces.display.model_values import show
 from ....traces.stored.steps import encode_step
 from ...core import Parameters
+from ...semantics import Outcome, PropertyFailed, State, Step, System
+from ...semantics.traversal import BreadthFirst
 from ...strategies.vacuity.walks import list_initial_moments, take_walk
 
 NEAREST_STATES = 300

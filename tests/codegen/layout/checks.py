@@ -9,8 +9,8 @@ from quorate.checker.codegen.layout import Packing, RepCache, StateLayout
 from quorate.checker.codegen.layout.reps import pad_sequences
 from quorate.checker.ir.instance import Instance
 from quorate.checker.ir.walk import walk
+from quorate.checker.semantics import State
 from quorate.models.language import Protocol
-from quorate.models.semantics import State
 
 from ...programs import compile_once
 from ..lower.symmetric import Canon, assert_representatives_match

@@ -7,10 +7,10 @@ from collections.abc import Iterator
 from functools import cache
 
 from quorate.checker.codegen.layout import StateLayout
+from quorate.checker.semantics import Outcome, State, System
+from quorate.checker.semantics.steps import StepFailed, Tried
 from quorate.models.language import Protocol
 from quorate.models.mutants import MUTANTS
-from quorate.models.semantics import Outcome, State, System
-from quorate.models.semantics.steps import StepFailed, Tried
 
 from ...ir.bundled import bundled, some_mutants, title
 from ...programs import compile_once

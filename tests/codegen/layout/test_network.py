@@ -9,6 +9,7 @@ import pytest
 
 from quorate.checker.codegen.layout import BitStore, NoLayout, SlotOverflow, SlotStore
 from quorate.checker.codegen.layout.network import BagLayout, FifoLayout, SetLayout
+from quorate.checker.semantics import Envelope
 from quorate.models.language import (
     Bag,
     Cluster,
@@ -31,7 +32,6 @@ from quorate.models.language import (
     message,
     receive,
 )
-from quorate.models.semantics import Envelope
 
 from .samples import first_states, layout_and_states, layout_of, models
 

@@ -10,7 +10,7 @@ from hypothesis import given
 from quorate.checker.codegen.layout import BitSet, MapRep, NoLayout, Rep, Scalar, rep_for_domain
 from quorate.checker.codegen.layout.bitsets import iter_set_bits, make_bit_set
 from quorate.checker.codegen.layout.reps import DEFAULT_INT_LIMIT, pad_sequences
-from quorate.models.semantics import domains as d
+from quorate.checker.semantics import domains as d
 
 from .values import LEAVES, REFS, SCATTERED, Colour, Pair, Shade, two_values
 

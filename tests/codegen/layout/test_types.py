@@ -18,9 +18,9 @@ from quorate.checker.codegen.layout import (
     Unit,
 )
 from quorate.checker.ir.instance import Instance
+from quorate.checker.semantics import System
 from quorate.models.language import Process, Protocol, Ref, Sent
 from quorate.models.raft import Entry, Raft, Role, Server, Value, Vote
-from quorate.models.semantics import System
 
 from ...programs import compile_once
 

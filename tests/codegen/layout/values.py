@@ -8,8 +8,8 @@ from typing import Any
 from hypothesis import strategies as st
 
 from quorate.checker.codegen.layout import rep_for_domain
+from quorate.checker.semantics import domains as d
 from quorate.models.language import Map, Ref, Symbol, record
-from quorate.models.semantics import domains as d
 
 REFS = tuple(Ref[Any](cluster, i) for cluster, count in (("a", 2), ("b", 3)) for i in range(count))
 SCATTERED = (REFS[1], REFS[2], REFS[4])

@@ -39,11 +39,11 @@ from quorate.checker.codegen.lower.kernel.sites import SITE
 from quorate.checker.codegen.reuse import shared_code
 from quorate.checker.core import Ceiling, Options
 from quorate.checker.engines.native.base.fallbacks import SLOTS, Attempt, FallbackLog, NeedsRoom
+from quorate.checker.semantics import Cut, Outcome, PropertyEvaluator, State, Step, StepFailed, System
+from quorate.checker.semantics import domains as d
+from quorate.checker.semantics.domains import present_entries
+from quorate.checker.semantics.properties import PropertyFailed, witnesses
 from quorate.models.language import Map, Protocol
-from quorate.models.semantics import Cut, Outcome, PropertyEvaluator, State, Step, StepFailed, System
-from quorate.models.semantics import domains as d
-from quorate.models.semantics.domains import present_entries
-from quorate.models.semantics.properties import PropertyFailed, witnesses
 
 from ...programs import compile_once
 

@@ -13,9 +13,9 @@ from quorate.checker.codegen.layout import Packing, StateLayout
 from quorate.checker.codegen.lower.kernel.context import Context
 from quorate.checker.codegen.lower.symmetry import symmetry_kernels
 from quorate.checker.core import symmetry_of
+from quorate.checker.semantics import Envelope, State, System
+from quorate.checker.semantics.domains import NamedDomain, Renaming
 from quorate.models.language import Protocol, Ref
-from quorate.models.semantics import Envelope, State, System
-from quorate.models.semantics.domains import NamedDomain, Renaming
 
 from ...programs import compile_once
 

@@ -7,8 +7,8 @@ from random import Random
 import pytest
 
 from quorate.checker import check
-from quorate.models.semantics.domains import IntDomain
-from quorate.models.semantics.random_values import draw_value
+from quorate.checker.semantics.domains import IntDomain
+from quorate.checker.semantics.random_values import draw_value
 
 from .harness import HEAD, load
 

@@ -6,7 +6,7 @@ from itertools import product
 from pathlib import Path
 
 from quorate.checker import check
-from quorate.models.semantics import Outcome
+from quorate.checker.semantics import Outcome
 
 from .harness import HEAD, LoweringHarness, load
 

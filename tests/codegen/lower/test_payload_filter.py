@@ -9,7 +9,7 @@ from hypothesis import HealthCheck, Phase, given, settings
 from quorate.checker.codegen.layout import network
 from quorate.checker.codegen.lower import properties
 from quorate.checker.codegen.lower.payload_filter import fill_filter
-from quorate.models.semantics import Outcome
+from quorate.checker.semantics import Outcome
 
 from .harness import LoweringHarness, load
 from .quorum_models import Reporting, Voting

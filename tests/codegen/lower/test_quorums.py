@@ -9,7 +9,7 @@ from hypothesis import given
 
 from quorate.checker.codegen.layout import NoLayout, StateLayout
 from quorate.checker.core import Ceiling
-from quorate.models.semantics import System
+from quorate.checker.semantics import System
 
 from ...examples import examples
 from ...programs import compile_once

@@ -14,6 +14,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from quorate.checker.codegen.dialect import compile_module
+from quorate.checker.semantics import Outcome, State
 from quorate.models.language import (
     AtMost,
     Bag,
@@ -40,7 +41,6 @@ from quorate.models.language import (
     shared,
 )
 from quorate.models.paxos.paxos_sets import PaxosSets
-from quorate.models.semantics import Outcome, State
 from quorate.models.two_phase_commit import TwoPhaseCommit
 
 from ...examples import examples

@@ -14,7 +14,7 @@ from click.testing import CliRunner
 from quorate.checker.cli import main
 from quorate.checker.loading.importing import ModuleScope
 from quorate.checker.loading.model import load
-from quorate.models.semantics import System
+from quorate.checker.semantics import System
 from quorate.traces import Replay, open_recording, recorded_parameters, replay
 
 from ...support.commands import git

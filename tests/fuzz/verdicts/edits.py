@@ -8,10 +8,10 @@ from itertools import islice
 from random import Random
 
 from quorate.checker.frontend import compile_model
+from quorate.checker.semantics import Outcome, StepFailed, System
+from quorate.checker.semantics.traversal import BreadthFirst
 from quorate.checker.workflows.mutation.mistakes import MistakeFinder, substitute
 from quorate.models.language import ModelError
-from quorate.models.semantics import Outcome, StepFailed, System
-from quorate.models.semantics.traversal import BreadthFirst
 from quorate.traces.stored.states import decode_state, encode_state
 
 from ...codegen.lower.harness import load

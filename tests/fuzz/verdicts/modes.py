@@ -20,6 +20,7 @@ from quorate.checker.pipeline import goal_check, reviews, safety_check, single_s
 from quorate.checker.pipeline.real_time import without_impossible
 from quorate.checker.pipeline.reviews.vacuity import find_vacuous_properties
 from quorate.checker.runtime.meter import STEP_SECONDS
+from quorate.checker.semantics import System
 from quorate.checker.strategies import network_levels
 from quorate.checker.strategies.auto_bounds import extended_budget, initial, lean
 from quorate.checker.strategies.exhaustive import explore
@@ -29,7 +30,6 @@ from quorate.checker.strategies.traces import shrinking
 from quorate.checker.strategies.unbounded_network import check_unbounded
 from quorate.models import language
 from quorate.models.language.proofs import with_lemmas
-from quorate.models.semantics import System
 from quorate.traces import Replay
 
 from ...budgets import nothing

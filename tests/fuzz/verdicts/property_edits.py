@@ -12,13 +12,13 @@ from random import Random
 
 from quorate.checker.definitions.parts import NO_RENAMES
 from quorate.checker.frontend import compile_model
+from quorate.checker.semantics import PropertyFailed, System
+from quorate.checker.semantics.properties import evaluate_predicate, properties
 from quorate.checker.workflows.compare.implication.queries import Relation
 from quorate.checker.workflows.compare.implication.refactorings import is_related
 from quorate.checker.workflows.compare.implication.transplant import Constants, Transplant, Undecided
 from quorate.checker.workflows.mutation.mistakes import MistakeFinder, fix_results, substitute
 from quorate.models.language import ModelError
-from quorate.models.semantics import PropertyFailed, System
-from quorate.models.semantics.properties import evaluate_predicate, properties
 from quorate.traces.stored.states import decode_state, encode_state
 
 from ...codegen.lower.harness import load, random_domain_value

@@ -12,9 +12,9 @@ from quorate.checker.core import Coverage, Verdict
 from quorate.checker.core.results.proof import Answer, Obligation, ObligationResult, Proof
 from quorate.checker.core.results.recovery import RecoveryResult
 from quorate.checker.pipeline import execute
+from quorate.checker.semantics import System
 from quorate.checker.strategies.traces import shrinking
 from quorate.checker.strategies.traces.local_search import LocalSearch
-from quorate.models.semantics import System
 
 from ...budgets import AMPLE
 from ...support.verdict_samples import CORRECT, COUNTER, assert_mostly_decided

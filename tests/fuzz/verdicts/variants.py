@@ -12,13 +12,13 @@ from typing import NamedTuple
 from zlib import crc32
 
 import quorate
+from quorate.checker.semantics import State
 from quorate.models import language
 from quorate.models.language import Bag, Crash, Process, Protocol
-from quorate.models.semantics import State
 
 from .twins import adversary, declarations, indirection, interruptions
 
-SOURCES_OF_NAMES = ("models/semantics", "checker/engines/symbolic", "checker/inference", "checker/codegen/lower")
+SOURCES_OF_NAMES = ("checker/semantics", "checker/engines/symbolic", "checker/inference", "checker/codegen/lower")
 
 
 @cache

@@ -31,8 +31,8 @@ from quorate.checker.engines.native.base.threads import ThreadPool
 from quorate.checker.engines.native.base.work_queue import WorkQueue
 from quorate.checker.engines.reference import ReferenceExplorer
 from quorate.checker.runtime.resources import memory_used
+from quorate.checker.semantics import State
 from quorate.models.language import ModelError
-from quorate.models.semantics import State
 
 from ...examples import examples
 from ..engine_toys import (

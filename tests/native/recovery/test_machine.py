@@ -14,15 +14,15 @@ from quorate.checker.core import SelfCheckFailed
 from quorate.checker.core.stored_state import PlainReader, StoredState
 from quorate.checker.engines.native.recovery import cells, machine, tables, workspace
 from quorate.checker.engines.native.recovery.starts import StartStates
+from quorate.checker.semantics import System
+from quorate.checker.semantics.recovery import RecoveryChecker, Undecided
+from quorate.checker.semantics.recovery.search import RecoverySearch
+from quorate.checker.semantics.recovery.separate import rules_out_separately
+from quorate.checker.semantics.recovery.system import FAILED_STEP, OVERFLOW, RecoverySystem
 from quorate.checker.strategies.recovery import machine_code
 from quorate.checker.strategies.recovery.machine_code import MachineSearches
 from quorate.checker.strategies.vacuity.walks import list_initial_moments, take_walk
 from quorate.models.language.recovery import recovery_goals
-from quorate.models.semantics import System
-from quorate.models.semantics.recovery import RecoveryChecker, Undecided
-from quorate.models.semantics.recovery.search import RecoverySearch
-from quorate.models.semantics.recovery.separate import rules_out_separately
-from quorate.models.semantics.recovery.system import FAILED_STEP, OVERFLOW, RecoverySystem
 
 from ...codegen.lower.harness import load
 from ...recovery import mirror

@@ -16,9 +16,9 @@ from quorate.checker.engines.native.views import cells
 from quorate.checker.engines.native.views.search import KERNELS
 from quorate.checker.engines.native.views.tables import ViewTables
 from quorate.checker.frontend import compile_model
+from quorate.checker.semantics import Outcome, System
 from quorate.models.language import ModelError
 from quorate.models.raft import Raft
-from quorate.models.semantics import Outcome, System
 from quorate.models.zab import Zab
 
 from ...codegen.lower.harness import load

@@ -14,6 +14,7 @@ from quorate.checker.codegen.dialect.interpret import interpret
 from quorate.checker.codegen.dialect.intrinsics import Words, wrap
 from quorate.checker.codegen.lower.code import lower_model
 from quorate.checker.frontend import compile_model
+from quorate.checker.semantics import Outcome, PropertyEvaluator, System
 from quorate.models.language import (
     AtMost,
     Byzantine,
@@ -39,7 +40,6 @@ from quorate.models.language import (
     shared,
     volatile,
 )
-from quorate.models.semantics import Outcome, PropertyEvaluator, System
 
 View = Annotated[int, Range(1, "views")]
 Weight = Annotated[int, Range(0, 9)]  # wider than the views, but no round number

@@ -8,8 +8,8 @@ from dataclasses import replace
 from types import FunctionType
 from typing import Any
 
+from ....checker.semantics import Property, View
 from ....models.language.hints import signature_of
-from ....models.semantics import Property, View
 from ...moments import Reason
 from .blame import blame_body
 from .scope import Unexplained, find_function_node, if_explicable, locate_node, make_function_scope

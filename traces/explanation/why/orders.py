@@ -5,12 +5,12 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator
 from typing import Any, NamedTuple
 
+from ....checker.semantics.client_history import HistoryReader
 from ....invariants import consistency, orders
 from ....invariants.orders import Order
 from ....invariants.recording import has_choices, sequential_object
 from ....models.language import Place
 from ....models.language.errors import place_of
-from ....models.semantics.client_history import HistoryReader
 from ...display.model_values import show
 from ..operations import format_request
 

@@ -8,11 +8,11 @@ from dataclasses import replace
 from itertools import pairwise
 from typing import TYPE_CHECKING
 
+from ....checker.semantics import State, System
 from ....models.language import Place, Protocol
 from ....models.language.errors import place_of, place_of_attribute
 from ....models.language.refinement import refinements_of
 from ....models.language.sources import read_source, read_tree
-from ....models.semantics import State, System
 from ...display.model_values import format_source_path, show
 from ...moments import Reason
 from ..abstract_steps import AbstractView, format_call

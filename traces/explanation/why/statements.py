@@ -10,13 +10,13 @@ from functools import lru_cache, partial
 from types import CodeType, FrameType
 from typing import Any, NamedTuple
 
+from ....checker.semantics import State, Step, System
+from ....checker.semantics.state import snapshot_value
+from ....checker.semantics.timers.timing import is_generated_file
 from ....models.language.garbage import gc_disabled
 from ....models.language.origins import Origin, origin_of
 from ....models.language.process import Hear
 from ....models.language.tracing import Tracing
-from ....models.semantics import State, Step, System
-from ....models.semantics.state import snapshot_value
-from ....models.semantics.timers.timing import is_generated_file
 from .assignments import find_arguments, list_assignments, list_bound_names
 from .scope import (
     Definition,

@@ -9,7 +9,8 @@ from dataclasses import replace
 from types import TracebackType
 from typing import NamedTuple
 
-from ....models import language, semantics
+from ....checker import semantics
+from ....models import language
 from ....models.language.origins import Origin, origin_of, origin_of_file
 from ...display.model_values import format_source_path, show
 from ...moments import Reason

@@ -6,7 +6,7 @@ from collections.abc import Collection, Iterator, Mapping
 from dataclasses import dataclass
 from typing import NamedTuple
 
-from ....models.semantics import Envelope
+from ....checker.semantics import Envelope
 from ...data import TraceData
 from ...display.encoded_values import format_encoded_message, format_interruption, format_whole_step
 from ...explanation.causes import Causes

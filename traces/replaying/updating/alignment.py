@@ -12,7 +12,7 @@ from collections.abc import Iterator, Sequence
 from itertools import islice, product
 from typing import Any
 
-from ....models.semantics.timers.timing import declared_only
+from ....checker.semantics.timers.timing import declared_only
 from ...stored.files import Recording
 from ...stored.steps import is_fault
 from .targets import Vocabulary

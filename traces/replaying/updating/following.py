@@ -10,7 +10,7 @@ from collections.abc import Collection, Mapping
 from dataclasses import dataclass, field, replace
 from typing import Any, NamedTuple
 
-from ....models.semantics import Kind, Outcome, State, System
+from ....checker.semantics import Kind, Outcome, State, System
 from ...data import encode_moment
 from ...display.encoded_values import format_encoded_step
 from ...moments import Moment

@@ -9,9 +9,9 @@ from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from typing import Any
 
-from ....models.semantics import State, System
-from ....models.semantics import domains as d
-from ....models.semantics.timers.timing import HIDDEN
+from ....checker.semantics import State, System
+from ....checker.semantics import domains as d
+from ....checker.semantics.timers.timing import HIDDEN
 from ...errors import TraceError
 from ...stored.encoded import EncodedRecord
 from ...stored.states import decode_state, encode_state

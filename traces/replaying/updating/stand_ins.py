@@ -12,9 +12,9 @@ from __future__ import annotations
 from collections.abc import Collection, Iterator
 from contextlib import contextmanager, suppress
 
+from ....checker.semantics import Cut, Kind, Outcome, State, Step, StepFailed, System, Tried
 from ....models.language import ModelError
 from ....models.language.decorators import IGNORED_GUARDS
-from ....models.semantics import Cut, Kind, Outcome, State, Step, StepFailed, System, Tried
 from ...errors import TraceError
 from ...moments import Moment
 from ...stored.states import encode_envelope

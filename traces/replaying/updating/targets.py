@@ -6,8 +6,8 @@ from collections.abc import Mapping, Sequence
 from difflib import SequenceMatcher
 from typing import Any, NamedTuple
 
-from ....models.semantics import Kind, State, Step, System
-from ....models.semantics.timers.timing import declared_only
+from ....checker.semantics import Kind, State, Step, System
+from ....checker.semantics.timers.timing import declared_only
 from ...moments import Moment
 from ...stored.states import encode_envelope, encode_state
 from ...stored.steps import encode_step, identify_faults

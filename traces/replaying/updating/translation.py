@@ -14,10 +14,10 @@ from contextlib import suppress
 from dataclasses import replace
 from typing import Any, Literal, NamedTuple
 
+from ....checker.semantics import Kind, System
+from ....checker.semantics import domains as d
+from ....checker.semantics.timers.timing import HIDDEN
 from ....models.language.timers import RunningTimer
-from ....models.semantics import Kind, System
-from ....models.semantics import domains as d
-from ....models.semantics.timers.timing import HIDDEN
 from ...errors import TraceError
 from ...stored.files import Recording
 from ...stored.steps import list_step_methods

@@ -9,9 +9,9 @@ from typing import Any
 
 from .....models.language import Ref
 from .....models.language.arithmetic import names_in
-from .....models.semantics import System
 from .... import ir
 from ....ir.cuts import with_cut_steps
+from ....semantics import System
 from ...dialect.module import BOUNDS
 from ...interfaces.packed_steps import MAX_SENT
 from ...layout.ceiling import CeilingSystem

@@ -11,9 +11,9 @@ from functools import partial
 from types import MappingProxyType
 
 from .....models.language.records import is_signed
-from .....models.semantics.domains import RecordDomain
 from .... import ir
 from ....ir.features import heard_class
+from ....semantics.domains import RecordDomain
 from ...layout.bitsets import BitSet, bit_ranges, make_bit_set
 from ...layout.faults import blocking_faults, stopping_faults
 from ...layout.network import BitStore, SetLayout

@@ -7,9 +7,9 @@ from contextlib import contextmanager
 from dataclasses import replace
 from itertools import accumulate, chain
 
-from .....models.semantics.steps import DUPLICATE
 from .... import ir
 from ....ir.cuts import CutStep
+from ....semantics.steps import DUPLICATE
 from ...layout.envelopes import EnvelopeBlock
 from ...layout.faults import blocking_faults
 from ...layout.network import BagLayout, BitStore, FifoLayout, PooledFifoLayout, SetLayout, SlotStore

@@ -7,8 +7,8 @@ from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
 from typing import Any
 
-from .....models.semantics.domains import NamedDomain
 from .... import ir
+from ....semantics.domains import NamedDomain
 from ...layout.faults import stopping_faults
 from ...layout.pack import Packing
 from ..kernel.cells import Cell, add

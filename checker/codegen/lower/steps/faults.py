@@ -6,11 +6,11 @@ from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager, nullcontext
 from typing import NamedTuple, assert_never
 
-from .....models.semantics import Kind
-from .....models.semantics.steps import INTERRUPTED
-from .....models.semantics.temporal import TemporalSpecification
 from ....ir.cuts import CutStep
 from ....ir.features import hearing_functions
+from ....semantics import Kind
+from ....semantics.steps import INTERRUPTED
+from ....semantics.temporal import TemporalSpecification
 from ...interfaces.table_steps import POINT_MASK, SENDS_AT
 from ...layout.faults import ByzantineLayout, CrashLayout, FaultLayout, PartitionLayout
 from ...layout.pack import Packing

@@ -8,12 +8,12 @@ from collections import defaultdict
 from collections.abc import Iterable, Iterator, Sequence
 from typing import assert_never
 
-from .....models.semantics.steps import DUPLICATE as DUPLICATE_SUFFIX
-from .....models.semantics.steps import INTERRUPTED
 from .... import ir
 from ....core import Symmetry
 from ....ir.callgraph import reachable_functions
 from ....ir.walk import walk
+from ....semantics.steps import DUPLICATE as DUPLICATE_SUFFIX
+from ....semantics.steps import INTERRUPTED
 from ...interfaces import packed_steps
 from ...interfaces.interned_steps import (
     CRASH,

@@ -16,10 +16,10 @@ import math
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from typing import Any, NamedTuple
 
-from .....models.semantics.domains import NamedDomain
-from .....models.semantics.shape import MethodShape
 from .... import ir
 from ....ir.actors import Contact, Participants, Party
+from ....semantics.domains import NamedDomain
+from ....semantics.shape import MethodShape
 from ...interfaces import packed_steps
 from ...interfaces.packed_steps import ACTOR_AT, MAX_SECTION, NAME_AT, NAME_BITS, SENDER_AT
 from ...layout.bitsets import BitSet

@@ -6,10 +6,10 @@ from collections.abc import Iterator, Sequence
 from contextlib import contextmanager, nullcontext
 from typing import Any
 
-from .....models.semantics.shape import MethodShape
 from .... import ir
 from ....ir.actors import find_actors
 from ....ir.changes import changed_functions
+from ....semantics.shape import MethodShape
 from ...interfaces.packed_steps import (
     BRANCHES_AT,
     CUT,

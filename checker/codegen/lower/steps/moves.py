@@ -17,8 +17,8 @@ from contextlib import contextmanager
 from functools import partial
 from typing import Any, assert_never
 
-from .....models.semantics import Kind
-from .....models.semantics.shape import MethodShape
+from ....semantics import Kind
+from ....semantics.shape import MethodShape
 from ...interfaces.packed_steps import (
     ACTOR_AT,
     CHAINED_TITLES,

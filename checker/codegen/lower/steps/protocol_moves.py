@@ -7,10 +7,10 @@ from contextlib import nullcontext
 from itertools import accumulate
 from typing import Any
 
-from .....models.semantics.shape import MethodShape
 from .... import ir
 from ....ir.actors import Contact, Participants
 from ....ir.shared_guards import find_shared_guards
+from ....semantics.shape import MethodShape
 from ...interfaces.packed_steps import (
     MAX_SECTION,
     MOVE_AT,

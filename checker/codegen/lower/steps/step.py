@@ -8,8 +8,8 @@ from contextlib import contextmanager
 from typing import Any
 
 from .....models.language import Ref
-from .....models.semantics.shape import MethodShape
 from ....ir.cuts import CutStep
+from ....semantics.shape import MethodShape
 from ...layout.pack import Packing
 from ...layout.reps import Rep
 from ..kernel.cells import Cell, call

@@ -22,14 +22,14 @@ from random import Random
 from typing import Any
 
 from .....models.language import Map, Ref
-from .....models.semantics import Kind, State, Step, System
-from .....models.semantics.domains import Domain, NamedDomain, present_entries
-from .....models.semantics.draws import draw_arguments
-from .....models.semantics.random_values import draw_value
-from .....models.semantics.shape import MethodShape
-from .....models.semantics.state import Locals
 from ....core import SelfCheckFailed
 from ....runtime.meter import LOCAL_STEP_SECONDS, charge
+from ....semantics import Kind, State, Step, System
+from ....semantics.domains import Domain, NamedDomain, present_entries
+from ....semantics.draws import draw_arguments
+from ....semantics.random_values import draw_value
+from ....semantics.shape import MethodShape
+from ....semantics.state import Locals
 from .cancellation import until_cancelled
 
 ALLOWANCE, STATE_ALLOWANCE = 4_000, 200

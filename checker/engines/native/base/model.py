@@ -7,7 +7,6 @@ import threading
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
 
-from .....models.semantics import Cut, Outcome, PropertyFailed, State, Step, StepFailed, Tried
 from ....codegen.interfaces.packed_steps import (
     CUT,
     ERROR,
@@ -24,6 +23,7 @@ from ....codegen.interfaces.packed_steps import (
 )
 from ....core import Problem, SelfCheckFailed
 from ....core.limits import charge_state
+from ....semantics import Cut, Outcome, PropertyFailed, State, Step, StepFailed, Tried
 from .cancellation import until_cancelled
 from .linker import NativeProgram
 from .worker import Entry

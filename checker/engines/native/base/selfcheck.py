@@ -7,8 +7,6 @@ from collections.abc import Callable, Iterable, Iterator
 from contextlib import suppress
 from functools import lru_cache
 
-from .....models.semantics import Outcome, State, Step, StepFailed, System
-from .....models.semantics.steps import DUPLICATE, INTERRUPTED
 from ....codegen.interfaces.packed_steps import (
     CUT,
     ERROR,
@@ -29,6 +27,8 @@ from ....core import SelfCheckFailed
 from ....core.limits import charge_state
 from ....runtime.meter import uncounted
 from ....runtime.shared_store import SharedStore
+from ....semantics import Outcome, State, Step, StepFailed, System
+from ....semantics.steps import DUPLICATE, INTERRUPTED
 from .cancellation import until_cancelled
 from .draw_check import DrawCheck
 from .frontier import WorkItem

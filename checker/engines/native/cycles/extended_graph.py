@@ -5,8 +5,8 @@ from __future__ import annotations
 from array import array
 from collections.abc import Mapping, Sequence
 
-from .....models.semantics import Step
 from ....core.labelled_graph import LABEL_AT, Edges
+from ....semantics import Step
 from ..base.memory import RegionAllocator
 
 _PURPOSE = "graph"

@@ -9,8 +9,6 @@ from dataclasses import replace
 from functools import partial
 
 from .....models.language.garbage import gc_disabled
-from .....models.semantics import System
-from .....models.semantics.temporal import Atom
 from .... import ir
 from ....codegen.dialect import MachineCode, ProgramSource, collect_globals, source_of
 from ....codegen.lower.code import lower_model
@@ -19,6 +17,8 @@ from ....codegen.lower.predicates import predicate_kernels
 from ....codegen.reuse import shared_code
 from ....codegen.tiering import BackgroundOptimiser, load_code
 from ....core import Options, Problem
+from ....semantics import System
+from ....semantics.temporal import Atom
 from ..base.linker import Kernel, on_addresses
 from .kernels import components, graph
 

@@ -8,9 +8,9 @@ from itertools import accumulate, pairwise
 from typing import NamedTuple
 
 from .....models.language.temporal import Operator
-from .....models.semantics.temporal import Condition
 from ....core import SelfCheckFailed
 from ....core.labelled_graph import GOAL, OUTSIDE, PREMISE, PRUNED, Edges
+from ....semantics.temporal import Condition
 from ..base.linker import Kernel
 from ..base.memory import Region, RegionAllocator
 from .extended_graph import ExtendedGraph

@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from collections.abc import Callable, Mapping, Sequence
 
-from .....models.semantics import Kind, Outcome, State, Step
-from .....models.semantics.temporal import Atom, TemporalSpecification
 from ....codegen.interfaces.packed_steps import SAMPLE_HEAD, SAMPLES, ModelCode
 from ....core import Findings, LimitExceeded, Limits, SelfCheckFailed, Statistics, Stop
 from ....core.labelled_graph import LABEL_AT, OUTSIDE, PRUNED, LabelledGraph
+from ....semantics import Kind, Outcome, State, Step
+from ....semantics.temporal import Atom, TemporalSpecification
 from ..base.linker import Kernel
 from ..base.memory import Region, RegionAllocator
 from .kernels import graph as kernels

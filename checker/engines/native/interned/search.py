@@ -7,8 +7,8 @@ from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from dataclasses import replace
 
-from .....models.semantics import State
 from ....core import Findings, Options, SelfCheckFailed, Statistics
+from ....semantics import State
 from ..base.frontier import Frontier, WorkItem
 from ..base.linker import Kernel
 from ..base.memory import CELL, Region, RegionAllocator

@@ -8,11 +8,11 @@ from dataclasses import dataclass, replace
 from typing import NoReturn
 
 from .....models.language import Bag, Fifo
-from .....models.semantics import State
 from ....codegen.dialect import MachineCode
 from ....codegen.interfaces.interned_steps import DEFERRED, EXPORTS
 from ....codegen.interfaces.packed_steps import CUT, NUMBER_AT, PortableCode
 from ....core import SelfCheckFailed
+from ....semantics import State
 from ..base.linker import load_program
 from ..base.memory import Region, RegionAllocator
 from ..base.model import NativeModel

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 
-from .....models.semantics import Outcome, Property, PropertyFailed, State, StepFailed
 from ....codegen.interfaces.packed_steps import ERROR, STATES_AT, STEP_ERROR, STEPS_AT, names_in
 from ....core import Finding, Findings, failed_step
 from ....core.counterexamples.finding import FindingKind, FindPath
+from ....semantics import Outcome, Property, PropertyFailed, State, StepFailed
 from ..base.cells import BAD_STATE, BAD_STEP, DEADLOCK, DEADLOCKS, ENTRY, FAILED, KNOWN, KNOWN_STEPS, PARENT, VERDICT
 from ..base.model import NativeModel, disagreement_error
 from ..base.worker import KernelWorker

@@ -9,7 +9,6 @@ from contextlib import closing
 from enum import Enum, auto
 from functools import cached_property, partial
 
-from .....models.semantics import Cut, Outcome, PropertyFailed, State, StepFailed
 from ....codegen.interfaces.packed_steps import undecided_error
 from ....core import (
     Finding,
@@ -24,6 +23,7 @@ from ....core import (
 from ....core.counterexamples.finding import FindPath
 from ....core.stored_state import StateReader, StoredState
 from ....runtime.stop import Stop
+from ....semantics import Cut, Outcome, PropertyFailed, State, StepFailed
 from ..base.cells import (
     BATCH,
     BLOCK_FULL,

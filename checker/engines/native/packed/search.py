@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
-from .....models.semantics import State
 from ....codegen.interfaces.packed_steps import FallbackRequired
 from ....core import Finding, LimitExceeded, unbounded_network
 from ....core.counterexamples.finding import is_known_failure
 from ....runtime.stop import Stop
+from ....semantics import State
 from ..base.cells import (
     ASK,
     BATCH,

@@ -4,13 +4,13 @@ from __future__ import annotations
 
 from collections.abc import Callable
 
-from .....models.semantics import Outcome, Step
-from .....models.semantics.inbox import Inbox, audible
-from .....models.semantics.local_transitions import Done, Effect
-from .....models.semantics.recovery.steps import RecoveryStep
-from .....models.semantics.recovery.system import Point, RecoverySystem
-from .....models.semantics.state import Locals
 from ....core import SelfCheckFailed
+from ....semantics import Outcome, Step
+from ....semantics.inbox import Inbox, audible
+from ....semantics.local_transitions import Done, Effect
+from ....semantics.recovery.steps import RecoveryStep
+from ....semantics.recovery.system import Point, RecoverySystem
+from ....semantics.state import Locals
 from . import cells
 from .encoding import Encoding
 from .moves import Moves

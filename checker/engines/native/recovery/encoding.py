@@ -8,16 +8,16 @@ from typing import Any
 from .....models.language import Ref
 from .....models.language.fields import StorageClass
 from .....models.language.records import is_signed
-from .....models.semantics import Envelope
-from .....models.semantics.domains import NamedDomain
-from .....models.semantics.local_transitions import Effect
-from .....models.semantics.recovery.hearing import Pending
-from .....models.semantics.recovery.system import Local, Point, RecoverySystem, Status
-from .....models.semantics.state import Locals
 from ....codegen.interfaces import recovery_steps as note
 from ....codegen.layout.reps import Rep
 from ....codegen.layout.slots import SlotOverflow
 from ....codegen.layout.state import RecordLayout, StateLayout
+from ....semantics import Envelope
+from ....semantics.domains import NamedDomain
+from ....semantics.local_transitions import Effect
+from ....semantics.recovery.hearing import Pending
+from ....semantics.recovery.system import Local, Point, RecoverySystem, Status
+from ....semantics.state import Locals
 from . import cells
 from .kernels import network
 from .workspace import Workspace

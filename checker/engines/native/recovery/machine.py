@@ -4,14 +4,14 @@ from __future__ import annotations
 
 from collections.abc import Callable, Collection
 
-from .....models.semantics import Cut, PropertyFailed
-from .....models.semantics.local_transitions import Effect
-from .....models.semantics.recovery import Undecided
-from .....models.semantics.recovery.system import FAILED_STEP, Point, RecoverySystem
 from ....codegen.interfaces import recovery_steps as note
 from ....codegen.interfaces.packed_steps import LOCAL_CUT, LOCAL_DISABLED, LOCAL_FAILED, LOCAL_UNSURE
 from ....core import Options, Statistics
 from ....runtime.meter import charge, check_allowance
+from ....semantics import Cut, PropertyFailed
+from ....semantics.local_transitions import Effect
+from ....semantics.recovery import Undecided
+from ....semantics.recovery.system import FAILED_STEP, Point, RecoverySystem
 from ..base.cancellation import check_cancellation
 from . import cells
 from .crosscheck import CrossCheck

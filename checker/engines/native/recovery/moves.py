@@ -7,13 +7,13 @@ from itertools import groupby, islice
 from typing import NamedTuple
 
 from .....models.language import Place
-from .....models.semantics import Step
-from .....models.semantics.choices import draw_steps
-from .....models.semantics.recovery.steps import RecoveryStep
-from .....models.semantics.recovery.system import RecoverySystem
-from .....models.semantics.shape import MethodShape, ProcessShape, Shape
-from .....models.semantics.state import Locals
 from ....codegen.lower.errors import NotNative
+from ....semantics import Step
+from ....semantics.choices import draw_steps
+from ....semantics.recovery.steps import RecoveryStep
+from ....semantics.recovery.system import RecoverySystem
+from ....semantics.shape import MethodShape, ProcessShape, Shape
+from ....semantics.state import Locals
 from .workspace import CompiledSteps
 
 

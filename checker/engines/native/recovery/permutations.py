@@ -8,8 +8,8 @@ from collections.abc import Iterable, Iterator
 from typing import Any
 
 from .....models.language import Ref
-from .....models.semantics import System
 from ....core.symmetry.orbits import orbits_of
+from ....semantics import System
 from . import cells
 from .encoding import Encoding
 from .kernels import symmetry

@@ -5,12 +5,12 @@ from __future__ import annotations
 from collections.abc import Callable, Hashable, Iterable, Sequence
 from typing import NamedTuple
 
-from .....models.semantics import State, System
-from .....models.semantics.recovery.predicates import Down
-from .....models.semantics.recovery.system import Point
 from ....core import SelfCheckFailed
 from ....core.stored_state import StateReader, StoredState
 from ....runtime.meter import charge
+from ....semantics import State, System
+from ....semantics.recovery.predicates import Down
+from ....semantics.recovery.system import Point
 from . import cells
 from .encoding import TOO_MANY_MESSAGES, NotEncodable
 from .kernels import dives

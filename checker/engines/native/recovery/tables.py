@@ -6,10 +6,10 @@ from collections.abc import Iterator
 
 from .....models.language import MessageSet, Place
 from .....models.language.records import is_signed
-from .....models.semantics.recovery.system import RecoverySystem
 from ....codegen.interfaces import recovery_steps as note
 from ....codegen.interfaces.packed_steps import LOCAL_CUT, MAX_SENT
 from ....codegen.lower.errors import NotNative
+from ....semantics.recovery.system import RecoverySystem
 from . import cells
 from .encoding import Encoding
 from .kernels.moves import MAX_LOG

@@ -11,7 +11,6 @@ from collections.abc import Callable, Sequence
 from functools import cache
 from typing import NamedTuple
 
-from .....models.semantics import System
 from .... import ir
 from ....codegen.dialect import MachineCode, collect_globals, source_of
 from ....codegen.interfaces.recovery_steps import RecoveryCode
@@ -21,6 +20,7 @@ from ....codegen.lower.recovery import lower_recovery, recovery_layout
 from ....codegen.reuse import lowered
 from ....codegen.tiering import load_code
 from ....core import Options
+from ....semantics import System
 from ..base.memory import CELL, Region, can_reserve
 from . import cells
 from .kernels import dives, effects, moves, network, pool, questions, searches, symmetry

@@ -11,13 +11,13 @@ from typing import Any, assert_never
 
 from .....models.language import Byzantine, Crash, LostDisk, Partition, Ref, RestoredDisk
 from .....models.language.records import is_signed
-from .....models.semantics import Envelope, System
 from ....codegen.interfaces.packed_steps import AFTER_CRASH
 from ....codegen.interfaces.table_steps import AFTER_DISK_FAULT, routes_of
 from ....core import LimitExceeded, Options, Statistics, Stop, StopReason, Symmetry
 from ....core.reduction.dead_messages import MAX_SILENT_DELIVERIES, LocalStateLimit, Sampling
 from ....core.reduction.local_moves import forgeable_messages, possible_liars
 from ....runtime.meter import LOCAL_STEP_SECONDS, charge
+from ....semantics import Envelope, System
 from ..base.cancellation import run_cancellable
 from ..base.memory import Region, RegionAllocator
 from . import cells

@@ -11,14 +11,14 @@ from contextlib import suppress
 from itertools import islice
 from random import Random
 
-from .....models.semantics import Envelope, Outcome, PropertyFailed, State, Step, StepFailed, Tried
-from .....models.semantics.local_transitions import Done, Effect
-from .....models.semantics.steps import Interruption
 from ....codegen.interfaces.packed_steps import LOCAL_DONE, LOCAL_FAILED
 from ....codegen.interfaces.table_steps import decode_point
 from ....core import SelfCheckFailed, UnsoundReduction, is_send_only, without_messages
 from ....core.reduction.dead_messages import uses_consumed
 from ....runtime.meter import STEP_SECONDS, charge
+from ....semantics import Envelope, Outcome, PropertyFailed, State, Step, StepFailed, Tried
+from ....semantics.local_transitions import Done, Effect
+from ....semantics.steps import Interruption
 from ..base.memory import Region
 from . import cells
 from .arena import Caller, Cells, code_words, process_row

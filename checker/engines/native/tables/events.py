@@ -7,8 +7,6 @@ from contextlib import suppress
 from dataclasses import replace
 from typing import NoReturn
 
-from .....models.semantics import Outcome, PropertyFailed, State, Step, StepFailed, Tried
-from .....models.semantics.inbox import Inbox
 from ....codegen.interfaces.packed_steps import (
     LOCAL_FAILED,
     LOCAL_UNSURE,
@@ -28,6 +26,8 @@ from ....core import (
     saturate_network,
     without_messages,
 )
+from ....semantics import Outcome, PropertyFailed, State, Step, StepFailed, Tried
+from ....semantics.inbox import Inbox
 from ..base.memory import Region
 from ..base.model import disagreement_error
 from . import cells

@@ -8,9 +8,9 @@ from itertools import chain, pairwise, permutations, product
 from typing import Any
 
 from .....models.language import Ref
-from .....models.semantics import System
 from ....core import Symmetry
 from ....core.symmetry.permutations import StatePermutation
+from ....semantics import System
 
 
 class Group:

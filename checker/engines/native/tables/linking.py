@@ -8,11 +8,11 @@ from functools import cache
 from typing import NamedTuple, Protocol
 
 from .....models.language import Byzantine
-from .....models.semantics import System
-from .....models.semantics.traversal import BreadthFirst
 from ....codegen.dialect import collect_globals, source_of
 from ....codegen.dialect.intrinsics import KERNELS
 from ....codegen.interfaces.packed_steps import CellLayout, TableCode
+from ....semantics import System
+from ....semantics.traversal import BreadthFirst
 from . import cells
 from .shape import Shape
 

@@ -12,10 +12,10 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from .....models.semantics import State
 from ....core import Findings, LimitExceeded, Limits, Options, Statistics, StopReason, StopSearch
 from ....core.stored_state import StoredState
 from ....runtime.meter import charge, uncounted, work_done
+from ....semantics import State
 from ..base.memory import RegionAllocator
 from . import cells
 from .arena import linked_list

@@ -9,9 +9,6 @@ from itertools import chain
 from typing import Any
 
 from .....models.language import Ref
-from .....models.semantics import Cut, Envelope, StepFailed, System
-from .....models.semantics.local_transitions import Done, Effect
-from .....models.semantics.state import Locals
 from ....codegen.interfaces import table_steps
 from ....codegen.interfaces.packed_steps import (
     LOCAL_CUT,
@@ -23,6 +20,9 @@ from ....codegen.interfaces.packed_steps import (
 )
 from ....core.reduction.dead_messages import Sampling
 from ....core.reduction.local_moves import IsolatedProcess, fullest_inboxes
+from ....semantics import Cut, Envelope, StepFailed, System
+from ....semantics.local_transitions import Done, Effect
+from ....semantics.state import Locals
 from ..base.cancellation import until_cancelled
 from ..base.memory import Region
 from . import cells

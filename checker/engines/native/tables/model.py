@@ -7,10 +7,10 @@ from dataclasses import dataclass
 from itertools import filterfalse
 
 from .....models.language.records import is_signed
-from .....models.semantics import Envelope, State, Step, StepFailed, Tried
 from ....codegen.dialect.intrinsics import wrap
 from ....core import Problem
 from ....core.reduction.local_moves import forgeable_messages
+from ....semantics import Envelope, State, Step, StepFailed, Tried
 from . import cells
 from .arena import Cells, payload
 from .linking import Linked

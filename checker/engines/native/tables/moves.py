@@ -6,9 +6,9 @@ from itertools import product
 from typing import NamedTuple, assert_never
 
 from .....models.language import Byzantine, Crash, Partition
-from .....models.semantics import Step, System
-from .....models.semantics.steps import Kind
 from ....core.reduction.local_moves import FaultMove, fault_moves
+from ....semantics import Step, System
+from ....semantics.steps import Kind
 
 
 class Move(NamedTuple):

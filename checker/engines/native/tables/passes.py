@@ -8,10 +8,10 @@ from dataclasses import replace
 from functools import partial
 from itertools import count
 
-from .....models.semantics import State
 from ....core import Finding, Findings, LimitExceeded, Options, Statistics, Stop, StopSearch
 from ....core.reduction.control_paths import follow_control_states
 from ....core.stored_state import StoredState
+from ....semantics import State
 from ..base.memory import RegionAllocator
 from .events import Imprecise
 from .listing import Listing, Unlisted

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Sequence, Set
 
-from .....models.semantics.domains import NamedDomain
 from ....core.reduction.dead_messages import Sampling
+from ....semantics.domains import NamedDomain
 
 PROJECTIONS = (2**12, 2**6)
 """The limits to try on the number of values of a projection. The second serves if the sample is still too large."""

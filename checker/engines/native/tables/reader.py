@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Hashable, Iterable, Sequence
 
-from .....models.semantics import Envelope, State
 from ....core.stored_state import StateReader
+from ....semantics import Envelope, State
 from . import cells
 from .arena import Cells, payload
 from .model import TableModel

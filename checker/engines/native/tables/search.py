@@ -10,8 +10,6 @@ from enum import Enum, auto
 from functools import cached_property, partial
 from itertools import chain
 
-from .....models.semantics import Cut, State, StepFailed
-from .....models.semantics.steps import INTERRUPTED
 from ....codegen.interfaces.packed_steps import FallbackRequired
 from ....core import (
     Finding,
@@ -26,6 +24,8 @@ from ....core import (
 from ....core.reduction.dead_messages import LargeTables, Mispredicted, SecondCopy
 from ....core.stored_state import PlainReader, StoredState
 from ....runtime.stop import Stop
+from ....semantics import Cut, State, StepFailed
+from ....semantics.steps import INTERRUPTED
 from ..base.cancellation import run_cancellable
 from ..base.memory import Region, RegionAllocator
 from ..base.threads import ThreadPool

@@ -6,7 +6,6 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field, replace
 
 from .....models.language.garbage import gc_disabled
-from .....models.semantics import System
 from .... import ir
 from ....codegen.dialect import Build
 from ....codegen.interfaces.packed_steps import TableCode
@@ -19,6 +18,7 @@ from ....core.reduction.dead_messages import Mispredicted, Sampling
 from ....ir.features import heard_classes
 from ....ir.instance import Instance
 from ....ir.routes import find_routes
+from ....semantics import System
 from ..base.fallbacks import Attempt, with_enough_room
 from .linking import MODEL_EXPORTS, KernelSource, Linked, features_of, kernel_source
 from .local_tables import LocalTables

@@ -6,7 +6,6 @@ import math
 from array import array
 from collections.abc import Callable
 
-from .....models.semantics import Outcome, State
 from ....codegen.dialect import collect_globals, source_of
 from ....codegen.interfaces.packed_steps import CUT, NUMBER_AT, names_in, undecided_error
 from ....codegen.layout.slots import SlotOverflow
@@ -15,6 +14,7 @@ from ....codegen.tiering import load_code
 from ....core import Options, Statistics, WalkOptions
 from ....core.limits import charge_state
 from ....runtime.meter import PER_SECOND
+from ....semantics import Outcome, State
 from ..base.cells import (
     ARRIVED,
     ASK,

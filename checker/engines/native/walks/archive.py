@@ -5,8 +5,6 @@ from __future__ import annotations
 from collections import Counter
 
 from .....models.language import MessageSet
-from .....models.semantics import System
-from .....models.semantics.faults import ByzantineSemantics
 from ....codegen.interfaces.packed_steps import (
     CHAINED_TITLES,
     LARGEST_GROUP,
@@ -17,6 +15,8 @@ from ....codegen.interfaces.packed_steps import (
     names_in,
 )
 from ....core.focus import Focus, WalkStyle
+from ....semantics import System
+from ....semantics.faults import ByzantineSemantics
 from ..base.memory import RegionAllocator
 from . import cells as layout
 

@@ -7,10 +7,10 @@ from collections.abc import Callable
 from dataclasses import replace
 from itertools import islice
 
-from .....models.semantics import Outcome, PropertyEvaluator, PropertyFailed, State, StepFailed, Tried
 from ....codegen.interfaces.packed_steps import FallbackRequired
 from ....core import Finding, Options, erase_loops, failed_step, first_violation
 from ....core.counterexamples.finding import is_known_failure, name_by_place
+from ....semantics import Outcome, PropertyEvaluator, PropertyFailed, State, StepFailed, Tried
 from ..base.memory import Region, RegionAllocator, signed
 from ..base.model import NativeModel, disagreement_error
 

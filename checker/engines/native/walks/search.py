@@ -6,13 +6,13 @@ import math
 from collections import Counter
 from collections.abc import Callable
 
-from .....models.semantics import State
 from ....codegen.interfaces.packed_steps import CUT, FAILURE, KIND, NUMBER_AT, WITHIN, undecided_error
 from ....core import Finding, LimitExceeded, Options, Statistics, WalkOptions
 from ....core.focus import ALL_STATES, WalkStyle
 from ....core.stored_state import StoredState
 from ....runtime.meter import COUNTER, PER_SECOND, uncounted
 from ....runtime.stop import Stop
+from ....semantics import State
 from ..base.cells import (
     ARRIVED,
     ASK,

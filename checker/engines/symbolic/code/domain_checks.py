@@ -1,4 +1,4 @@
-"""Domain checks on the values that a step stores; the symbolic counterpart of `models.semantics.domains`."""
+"""Domain checks on the values that a step stores; the symbolic counterpart of `semantics.domains`."""
 
 from __future__ import annotations
 

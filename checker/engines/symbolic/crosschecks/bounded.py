@@ -8,9 +8,9 @@ from functools import partial
 import z3
 
 from .....models.language import Ref
-from .....models.semantics import Outcome, PropertyEvaluator, PropertyFailed, State, Step, StepFailed, System
 from ....core import SelfCheckFailed
 from ....ir.routes import Route
+from ....semantics import Outcome, PropertyEvaluator, PropertyFailed, State, Step, StepFailed, System
 from ..formulas.algebra import equal
 from ..formulas.logic import Formula, all_of, any_of, as_term, iff, neg
 from ..solving.instances import SmallInstance

@@ -16,12 +16,12 @@ from typing import Any, assert_never
 import z3
 
 from .....models.language import Bag, Ref
-from .....models.semantics import Kind, State, Step, System
-from .....models.semantics.state import Envelope
 from .... import ir
 from ....ir import types as t
 from ....ir.features import heard_classes
 from ....ir.routes import Route
+from ....semantics import Kind, State, Step, System
+from ....semantics.state import Envelope
 from ..code.scalars import plus
 from ..context import EncodingContext
 from ..formulas import groups, order, quorums

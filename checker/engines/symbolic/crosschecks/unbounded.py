@@ -14,12 +14,12 @@ from random import Random
 from typing import NamedTuple
 
 from .....models.language import ModelError
-from .....models.semantics import Outcome, PropertyEvaluator, PropertyFailed, State, Step, System
-from .....models.semantics.properties import properties
 from .....traces.display.model_values import format_bounds
 from .... import ir
 from ....core import SelfCheckFailed
 from ....ir.callgraph import fields_read, fields_written
+from ....semantics import Outcome, PropertyEvaluator, PropertyFailed, State, Step, System
+from ....semantics.properties import properties
 from ..code.properties import Footprint, encode_property
 from ..deadline import Limit, LimitReached, limited
 from ..formulas import quorums

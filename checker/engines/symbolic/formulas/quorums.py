@@ -15,10 +15,10 @@ import z3
 
 from .....models.language import ModelError, Protocol, Symbol
 from .....models.language.parameters import override_parameters
-from .....models.semantics import System
-from .....models.semantics.resolve import Resolver
 from .... import ir
 from ....ir import types as t
+from ....semantics import System
+from ....semantics.resolve import Resolver
 from ..code.frame import SymbolicFrame
 from ..context import EncodingContext
 from . import values as v

@@ -9,9 +9,9 @@ from functools import partial
 from typing import Any, Self
 
 from .....models.language import Bag
-from .....models.semantics.state import Envelope
 from ....ir import types as t
 from ....ir.routes import Route
+from ....semantics.state import Envelope
 from ..code.domain_checks import check_domain
 from ..formulas import values as v
 from ..formulas.algebra import choose, equal

@@ -8,9 +8,9 @@ from typing import Any
 
 from .....models.language import Bag, Fifo
 from .....models.language import Network as Declared
-from .....models.semantics import System
-from .....models.semantics.network import build_network_semantics
 from ....ir import types as t
+from ....semantics import System
+from ....semantics.network import build_network_semantics
 from ..context import EncodingContext
 from ..formulas.logic import Formula
 from ..formulas.values import Value

@@ -11,9 +11,9 @@ from typing import Any, NamedTuple, Self
 import z3
 
 from .....models.language import ModelError, Ref
-from .....models.semantics.state import Envelope
 from ....ir import types as t
 from ....ir.routes import Route
+from ....semantics.state import Envelope
 from ..code.domain_checks import check_domain
 from ..code.frame import GuardedSend, unsupported_error
 from ..context import EncodingContext

@@ -14,9 +14,9 @@ from typing import Any, NamedTuple, Self
 import z3
 
 from .....models.language import Ref
-from .....models.semantics.state import Envelope
 from ....ir import types as t
 from ....ir.routes import Route
+from ....semantics.state import Envelope
 from ..code.collections import filter_set, from_items, union
 from ..code.scalars import plus
 from ..formulas import values as v

@@ -11,9 +11,9 @@ from itertools import groupby
 from typing import Any, Self
 
 from .....models.language import Fifo, Ref
-from .....models.semantics.state import Envelope
 from ....ir import types as t
 from ....ir.routes import Route
+from ....semantics.state import Envelope
 from ..code.domain_checks import check_domain
 from ..code.sequences import append_if
 from ..formulas import values as v

@@ -13,9 +13,9 @@ from typing import Any, Self
 
 import z3
 
-from .....models.semantics.state import Envelope
 from ....ir import types as t
 from ....ir.routes import Route
+from ....semantics.state import Envelope
 from ..code.collections import filter_set, from_items, normalize_set, union
 from ..formulas import values as v
 from ..formulas.algebra import choose, distinct, equal

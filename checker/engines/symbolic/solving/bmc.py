@@ -13,9 +13,9 @@ from functools import cached_property
 import z3
 
 from .....models.language import Protocol
-from .....models.semantics import State, System
 from .... import ir
 from ....core import no_initial_state
+from ....semantics import State, System
 from ..code.frame import Effects
 from ..code.properties import encode_property
 from ..code.statements import run

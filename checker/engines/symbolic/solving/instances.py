@@ -10,9 +10,9 @@ from typing import Any
 from .....models.language import ModelError, Protocol
 from .....models.language.parameters import without_derived
 from .....models.language.protocol import try_parameters
-from .....models.semantics import State, System
-from .....models.semantics.steps import DUPLICATE
 from ....ir.roles import ParameterRole, classify_parameters
+from ....semantics import State, System
+from ....semantics.steps import DUPLICATE
 from ..context import EncodingContext
 from ..networks import covers_duplicates
 from ..system.decoding import decode_state, evaluator

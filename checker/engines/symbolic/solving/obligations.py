@@ -10,11 +10,11 @@ from dataclasses import dataclass, replace
 from functools import cached_property
 
 from .....models.language import ModelError, Place, Protocol
-from .....models.semantics import State, System
 from .... import ir
 from ....core import SelfCheckFailed
 from ....core.results.proof import Answer, Obligation
 from ....ir.routes import Route
+from ....semantics import State, System
 from ..code.frame import Omission
 from ..deadline import Limit, LimitReached, Work, limited
 from ..formulas import order

@@ -9,9 +9,9 @@ from typing import Any, assert_never
 import z3
 
 from .....models.language import Map, Sent
-from .....models.semantics import State, System
 from .... import ir
 from ....ir import types as t
+from ....semantics import State, System
 from .. import networks
 from ..context import EncodingContext
 from ..formulas import values as v

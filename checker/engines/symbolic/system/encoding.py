@@ -8,9 +8,9 @@ from typing import Any, assert_never
 
 from .....models.language import Bag, Byzantine, Crash, Partition
 from .....models.language.faults import Fault
-from .....models.semantics import State, System
-from .....models.semantics.state import Envelope, Locals
 from .... import ir
+from ....semantics import State, System
+from ....semantics.state import Envelope, Locals
 from ..code.frame import GuardedSend
 from ..context import EncodingContext
 from ..formulas import values as v

@@ -10,7 +10,7 @@ from typing import Any, assert_never
 from .....models.language import Byzantine, Crash, LostDisk, Partition, Ref, RestoredDisk
 from .....models.language.disks import DiskFields, disk_fields
 from .....models.language.fields import StorageClass
-from .....models.semantics import Kind
+from ....semantics import Kind
 from ..code.frame import Effects
 from ..code.statements import run
 from ..context import EncodingContext

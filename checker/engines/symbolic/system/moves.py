@@ -8,10 +8,10 @@ from functools import cached_property, partial
 from typing import Any, NamedTuple
 
 from .....models.language import Bag, Crash, Ref
-from .....models.semantics.steps import DUPLICATE, INTERRUPTED
 from .... import ir
 from ....ir.cuts import CutStep
 from ....ir.routes import Route
+from ....semantics.steps import DUPLICATE, INTERRUPTED
 from .. import networks
 from ..code.domain_checks import check_domain
 from ..code.frame import Effects

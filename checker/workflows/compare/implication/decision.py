@@ -16,8 +16,6 @@ from .....models.language.errors import as_written
 from .....models.language.fields import StorageClass
 from .....models.language.recovery import recovery_goals
 from .....models.language.temporal import temporal_declarations
-from .....models.semantics.client_history import PREFIX as HISTORY_PREFIX
-from .....models.semantics.timers.timing import HIDDEN
 from .... import ir
 from ....definitions.compiled import function_form, source_name
 from ....definitions.model import Definitions, Key
@@ -25,6 +23,8 @@ from ....definitions.monitors import CompiledCode, list_monitored
 from ....definitions.parts import NO_RENAMES, Part, Renames, Role, list_changes, split_name
 from ....ir.callgraph import direct_callees, walk_reachable
 from ....ir.cuts import with_cut_steps
+from ....semantics.client_history import PREFIX as HISTORY_PREFIX
+from ....semantics.timers.timing import HIDDEN
 from ..digests import CodeDigests
 from ..goals import compile_goal
 from .instances import Instances, Refuted

@@ -8,12 +8,12 @@ from typing import Any
 import z3
 
 from .....models.language import Map
-from .....models.semantics.domains.sparse_map import present_entries
 from .... import ir
 from ....engines.symbolic.context import EncodingContext
 from ....engines.symbolic.formulas.lifting import is_enumerable
 from ....engines.symbolic.formulas.values import SymListSet, SymOptional, SymTuple, Value
 from ....engines.symbolic.system.decoding import decode_value, evaluator
+from ....semantics.domains.sparse_map import present_entries
 
 
 def make_decoder(context: EncodingContext, model: z3.ModelRef) -> Callable[[ir.Type, Value], Any]:

@@ -10,8 +10,6 @@ from typing import Any, NamedTuple
 
 from .....models.language import Ref
 from .....models.language.errors import as_written
-from .....models.semantics.client_history import PREFIX as HISTORY_PREFIX
-from .....models.semantics.timers.timing import PREFIX
 from .....traces.display.model_values import show
 from .... import ir
 from ....definitions.parts import split_name
@@ -27,6 +25,8 @@ from ....engines.symbolic.system.faults import is_down, is_faulty
 from ....engines.symbolic.system.states import arbitrary_state_for
 from ....engines.symbolic.system.symbolic_state import SymbolicState
 from ....ir.callgraph import walk_reachable
+from ....semantics.client_history import PREFIX as HISTORY_PREFIX
+from ....semantics.timers.timing import PREFIX
 from .outcomes import Outcome, list_owners
 from .transplant import Undecided
 

@@ -14,13 +14,13 @@ from typing import Any, NamedTuple
 
 from .....models.language import Crash
 from .....models.language.fields import StorageClass
-from .....models.semantics.timers.timing import PREFIX
 from .... import ir
 from ....definitions.compiled import source_name
 from ....definitions.events import EventKind, list_events
 from ....definitions.parts import Renames, split_name
 from ....engines.symbolic.deadline import Work, limited
 from ....ir.cuts import CutStep, with_cut_steps
+from ....semantics.timers.timing import PREFIX
 from ..steps.edits import Aspect, StepEdit, StepKind
 from .instances import Instances, Refuted
 from .monitor_queries import Monitors, has_lost_assertions, prove_monitors

@@ -10,12 +10,12 @@ from enum import Enum, auto
 from typing import NamedTuple
 
 from .....models.language.decorators import CostRole, has_cost_role
-from .....models.semantics.timers.timing import HIDDEN, PREFIX
 from ....definitions.compiled import owners_of, source_name
 from ....definitions.declarations import list_choices
 from ....definitions.interpreted import with_attributes
 from ....definitions.parts import NO_RENAMES, Renames, Role, digest_of, make_name, rename
 from ....ir.callgraph import fields_written
+from ....semantics.timers.timing import HIDDEN, PREFIX
 from ..digests import CodeDigests
 from ..side import Side
 

@@ -6,14 +6,14 @@ from collections.abc import Iterator
 from functools import cached_property
 from typing import Any
 
-from .....models.semantics import Outcome, State, Step
-from .....models.semantics.timers.timing import declared_only
 from .....traces.display.encoded_values import format_encoded_step
 from .....traces.display.model_values import pluralise
 from .....traces.stored.steps import encode_step
 from ....core import Limits
 from ....definitions.parts import rename
 from ....runtime.stop import StopReason
+from ....semantics import Outcome, State, Step
+from ....semantics.timers.timing import declared_only
 from ..difference import explain_rejection
 from ..encoding import describe_fields
 from ..lockstep import Divergence, Lockstep, start_lockstep

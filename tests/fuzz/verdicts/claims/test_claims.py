@@ -9,10 +9,10 @@ from quorate.checker.pipeline import plan, reviews
 from quorate.checker.pipeline.reviews import progress as dead_candidates
 from quorate.checker.reduction import crashes
 from quorate.checker.reduction.monotonicity import MonotonicityScope
+from quorate.checker.semantics import lineage
 from quorate.checker.strategies import unbounded_network
 from quorate.checker.strategies.auto_bounds import driver, raising, table
 from quorate.checker.strategies.auto_bounds.required import Required
-from quorate.models.semantics import lineage
 
 from ....support.verdict_samples import assert_mostly_decided
 from ....tiers import thin

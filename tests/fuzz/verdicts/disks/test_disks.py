@@ -4,7 +4,7 @@ from collections import Counter
 
 import pytest
 
-from quorate.models.semantics.shape import ProcessShape
+from quorate.checker.semantics.shape import ProcessShape
 
 from ....support.verdict_samples import assert_mostly_decided
 from ....tiers import thin

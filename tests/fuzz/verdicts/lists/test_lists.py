@@ -20,8 +20,8 @@ from quorate.checker.engines.symbolic.formulas.logic import conj, disj, neg
 from quorate.checker.engines.symbolic.solving.induction import Induction
 from quorate.checker.engines.symbolic.solving.queries import Sat
 from quorate.checker.frontend import compile_model
+from quorate.checker.semantics import Outcome, StepFailed, System
 from quorate.models.language import ModelError
-from quorate.models.semantics import Outcome, StepFailed, System
 
 from ....codegen.lower.harness import load
 from ....tiers import thin

@@ -9,8 +9,8 @@ from quorate.checker import prove
 from quorate.checker.engines.symbolic.code import omissions
 from quorate.checker.engines.symbolic.prove import ProofOptions, Prover
 from quorate.checker.frontend import compile_model
+from quorate.checker.semantics import Outcome, System
 from quorate.models.language import ModelError
-from quorate.models.semantics import Outcome, System
 
 from ....codegen.lower.harness import load
 from ....tiers import thin

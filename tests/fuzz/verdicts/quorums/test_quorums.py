@@ -4,8 +4,8 @@ from collections import Counter
 
 import pytest
 
-from quorate.models.semantics import Outcome, System, inbox
-from quorate.models.semantics.traversal import BreadthFirst
+from quorate.checker.semantics import Outcome, System, inbox
+from quorate.checker.semantics.traversal import BreadthFirst
 
 from ..comparison import compare
 from ..oracle.system import State

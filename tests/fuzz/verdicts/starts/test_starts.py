@@ -10,8 +10,8 @@ from quorate.checker.engines.symbolic.crosschecks.bounded import enumerate_model
 from quorate.checker.engines.symbolic.system.decoding import decode_state
 from quorate.checker.engines.symbolic.system.unrolling import unroll_initial
 from quorate.checker.frontend import compile_model
+from quorate.checker.semantics import Outcome
 from quorate.models.language import ModelError
-from quorate.models.semantics import Outcome
 
 from ....support.verdict_samples import assert_mostly_decided
 from ....symbolic.successors import EnginePair, solver_of

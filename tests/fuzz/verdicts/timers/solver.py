@@ -5,10 +5,10 @@ from random import Random
 
 import z3
 
+from quorate.checker.semantics import Outcome, System
+from quorate.checker.semantics.timers.running import running_timers
+from quorate.checker.semantics.timers.timing import FAILED, ExactTime
 from quorate.models.language.protocol import with_extension
-from quorate.models.semantics import Outcome, System
-from quorate.models.semantics.timers.running import running_timers
-from quorate.models.semantics.timers.timing import FAILED, ExactTime
 from quorate.traces import Moment, Trace
 from quorate.traces.stored.states import encode_state
 from quorate.traces.timing.times import find_times

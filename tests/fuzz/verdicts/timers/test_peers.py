@@ -3,12 +3,12 @@
 import pytest
 
 from quorate.checker import check, prove
+from quorate.checker.semantics import Outcome, System
+from quorate.checker.semantics.timers import source
+from quorate.checker.semantics.timers.running import running_timers
+from quorate.checker.semantics.timers.timing import ExactTime
+from quorate.checker.semantics.traversal import BreadthFirst
 from quorate.models.language.protocol import with_extension
-from quorate.models.semantics import Outcome, System
-from quorate.models.semantics.timers import source
-from quorate.models.semantics.timers.running import running_timers
-from quorate.models.semantics.timers.timing import ExactTime
-from quorate.models.semantics.traversal import BreadthFirst
 
 from ....codegen.lower.harness import load
 from ....tiers import thin

@@ -5,8 +5,8 @@ from collections import Counter
 import pytest
 from hypothesis import example, given, strategies
 
-from quorate.models.semantics.temporal import TemporalSpecification
-from quorate.models.semantics.timers import source
+from quorate.checker.semantics.temporal import TemporalSpecification
+from quorate.checker.semantics.timers import source
 
 from ....examples import examples
 from ....support.verdict_samples import assert_mostly_decided
