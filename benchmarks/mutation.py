@@ -22,7 +22,7 @@ from typing import Any
 
 from quorate.checker.frontend import compile_model
 from quorate.checker.pipeline.execute import run_check
-from quorate.checker.pipeline.request import CheckRequest
+from quorate.checker.pipeline.requests.request import CheckRequest
 from quorate.checker.runtime.pool import run_forked
 from quorate.checker.strategies.bounds import adjust
 from quorate.checker.strategies.bounds.facts import Bounds

@@ -23,8 +23,8 @@ from quorate.checker.core import LimitExceeded, Limits, Options, Stop
 from quorate.checker.core.stored_state import StoredState
 from quorate.checker.frontend import compile_model
 from quorate.checker.loading.bundled import everything
-from quorate.checker.pipeline.recovery import plan_enumeration
-from quorate.checker.pipeline.request import BoundsMode, CheckRequest
+from quorate.checker.pipeline.planning.recovery import plan_enumeration
+from quorate.checker.pipeline.requests.request import BoundsMode, CheckRequest
 from quorate.checker.semantics import System
 from quorate.checker.semantics.recovery import RecoveryChecker, RecoveryScope
 from quorate.checker.semantics.recovery.search import RecoverySearch

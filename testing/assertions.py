@@ -16,9 +16,9 @@ from ..checker.loading.model_errors import convert_model_errors, relativize_erro
 from ..checker.loading.naming import name_of
 from ..checker.loading.trace_matching import trace_matches_model
 from ..checker.pipeline.execute import run_check
-from ..checker.pipeline.plan import with_budget
-from ..checker.pipeline.request import CheckRequest, NetworkMode, Origin
-from ..checker.pipeline.rules import waived_rules
+from ..checker.pipeline.planning.plan import with_budget
+from ..checker.pipeline.planning.rules import waived_rules
+from ..checker.pipeline.requests.request import CheckRequest, NetworkMode, Origin
 from ..checker.reporting import coverage_text
 from ..checker.reporting.formats import CaseOutcome, ReportCase
 from ..checker.workflows.ci.stops import check_stop

@@ -11,7 +11,7 @@ from typing import Any
 import pytest
 
 from ..checker.loading.model_errors import relativize_error
-from ..checker.pipeline.plan import with_budget
+from ..checker.pipeline.planning.plan import with_budget
 from ..checker.reporting.formats import CaseOutcome
 from ..checker.workflows.ci.configuration import CONFIG_FILES, load_configuration
 from ..checker.workflows.ci.entry import ConfiguredCheck

@@ -10,9 +10,10 @@ import pytest
 
 from quorate.checker.core import LimitExceeded, watchdog
 from quorate.checker.nodes import program
-from quorate.checker.pipeline import automatic, budget, recovery
+from quorate.checker.pipeline.checks import automatic
 from quorate.checker.pipeline.diagnosis import explosion
-from quorate.checker.pipeline.recovery import is_checked_by_default
+from quorate.checker.pipeline.planning import budget, recovery
+from quorate.checker.pipeline.planning.recovery import is_checked_by_default
 from quorate.checker.runtime import pulse
 from quorate.checker.runtime.deadline import Deadline
 from quorate.checker.strategies import scheduler

@@ -13,7 +13,7 @@ from quorate.checker.codegen.dialect import reusing_compiler
 from quorate.checker.core.counterexamples import reconstruction
 from quorate.checker.core.results.proof import Proof
 from quorate.checker.core.results.search_result import SearchResult
-from quorate.checker.pipeline import early_end
+from quorate.checker.pipeline.results import early_end
 from quorate.models.language.excuses import describe_internal_error
 from quorate.models.language.origins import Origin, origin_of
 

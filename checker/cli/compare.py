@@ -11,7 +11,7 @@ import click
 from ...traces import Trace
 from ..loading.git_failures import temporary_folder
 from ..loading.model import WITH, ModelSpec
-from ..pipeline.request import CheckRequest
+from ..pipeline.requests.request import CheckRequest
 from ..runtime.exit_status import ExitStatus
 from ..workflows.compare.comparing import compare
 from ..workflows.compare.comparison import Comparison, ComparisonVerdict

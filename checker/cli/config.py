@@ -10,7 +10,7 @@ import click
 from ...models.language import Place
 from ...traces.display.model_values import format_bounds
 from ..loading.model_errors import relative_to_cwd
-from ..pipeline.commands import option_values
+from ..pipeline.planning.commands import option_values
 from ..reporting.console import print_stdout
 from ..workflows.ci.configuration import load_configuration
 from ..workflows.ci.entry import ConfiguredCheck

@@ -7,7 +7,7 @@ from typing import Any
 
 import click
 
-from ..pipeline.options import Topic
+from ..pipeline.requests.options import Topic
 
 MAX_UNGROUPED = 12
 """A subcommand with at most this many options lists them in a single section, also for `-h`."""

@@ -12,7 +12,7 @@ import click
 from ...models.language import Protocol
 from ..core.results.search_result import Verdict
 from ..loading.model import ModelSpec
-from ..pipeline.request import CheckRequest
+from ..pipeline.requests.request import CheckRequest
 from ..runtime.cache import is_caching_on_disk
 from ..runtime.exit_status import ExitStatus
 from ..workflows.mutation.analysis import Analysis

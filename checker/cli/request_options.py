@@ -13,8 +13,8 @@ import click
 
 from ...models.language.external import Implementation
 from ..loading.model import ModelSpec
-from ..pipeline.options import Choice, Duration, Folder, Integer, Memory, Switch, Text, Texts, Value
-from ..pipeline.request import OPTIONS, CheckRequest
+from ..pipeline.requests.options import Choice, Duration, Folder, Integer, Memory, Switch, Text, Texts, Value
+from ..pipeline.requests.request import OPTIONS, CheckRequest
 from ..runtime.cache import is_caching_on_disk
 from . import options
 from .help import TopicOption

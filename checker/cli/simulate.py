@@ -17,8 +17,8 @@ from ...traces.explanation.branches import Arm
 from ..core import LimitExceeded, Result, Statistics, WalkOptions
 from ..loading.model import ModelSpec, options_for
 from ..pipeline.execute import run_check
-from ..pipeline.plan import hard_limits, list_pinned
-from ..pipeline.request import CheckRequest
+from ..pipeline.planning.plan import hard_limits, list_pinned
+from ..pipeline.requests.request import CheckRequest
 from ..reporting.console import keep_verdict, print_stderr, print_stdout
 from ..reporting.output import require_folder
 from ..reporting.trace_files import save_in_folder

@@ -31,9 +31,9 @@ from ..loading.changes import (
     wait_for_change,
 )
 from ..loading.model import ModelSpec
-from ..pipeline.budget import REPORT_SECONDS
-from ..pipeline.plan import validate
-from ..pipeline.request import CheckRequest
+from ..pipeline.planning.budget import REPORT_SECONDS
+from ..pipeline.planning.plan import validate
+from ..pipeline.requests.request import CheckRequest
 from ..reporting import trace_files
 from ..reporting.console import is_interactive, print_stderr
 from ..reporting.wrapping import fit_terminal
@@ -45,7 +45,7 @@ from .check import check_model, check_options
 from .command import Subcommand, wants_traceback
 from .failures import report_failure
 
-_DEFERRED_MODULES = ("frontend.compile", "pipeline.automatic", "pipeline.goal_check")
+_DEFERRED_MODULES = ("frontend.compile", "pipeline.checks.automatic", "pipeline.checks.goal_check")
 """The modules that every check imports on its way, and that each fork can inherit instead."""
 
 _RESTORE_TERMINAL = "\r\x1b[2K\x1b[?25h"

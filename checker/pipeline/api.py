@@ -11,7 +11,7 @@ from ...traces import Source
 from ..core import Limits, Progress, Result, Scale, WalkOptions
 from ..strategies.exhaustive import Engine
 from .execute import run_check
-from .request import BoundsMode, CheckRequest, NetworkMode, Origin
+from .requests.request import BoundsMode, CheckRequest, NetworkMode, Origin
 
 
 def check(

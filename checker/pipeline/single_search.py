@@ -10,7 +10,7 @@ from ..runtime.meter import measuring
 from ..strategies.exhaustive import explore
 from ..strategies.network_levels import check_unbounded_with_fallback
 from ..strategies.problem import CompiledProblem
-from .plan import Plan, SearchSettings
+from .planning.plan import Plan, SearchSettings
 
 
 def search_options(plan: Plan, search: SearchSettings, progress: Progress) -> Options:

@@ -6,9 +6,9 @@ import click
 import pytest
 
 from quorate.checker.cli import main
-from quorate.checker.pipeline.options import Choice, Folder, Integer, Switch, Text, Texts
-from quorate.checker.pipeline.plan import choose_bounds
-from quorate.checker.pipeline.request import OPTIONS, BoundsMode, CheckRequest
+from quorate.checker.pipeline.planning.plan import choose_bounds
+from quorate.checker.pipeline.requests.options import Choice, Folder, Integer, Switch, Text, Texts
+from quorate.checker.pipeline.requests.request import OPTIONS, BoundsMode, CheckRequest
 
 COMMANDS = [(), ("traces", "update"), *((name,) for name in main.list_commands(click.Context(main)))]
 

@@ -11,7 +11,7 @@ from quorate.checker import Fate, mutate
 from quorate.checker.frontend import compile_model
 from quorate.checker.loading.model import load
 from quorate.checker.pipeline.execute import run_check
-from quorate.checker.pipeline.request import BoundsMode, CheckRequest
+from quorate.checker.pipeline.requests.request import BoundsMode, CheckRequest
 from quorate.checker.workflows.mutation.analysis import Analysis
 from quorate.checker.workflows.mutation.edits import list_edits
 from quorate.checker.workflows.mutation.mistakes import MistakeFinder

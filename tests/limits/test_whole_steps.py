@@ -7,7 +7,8 @@ import pytest
 from quorate.checker import Limits, check, check_for, prove
 from quorate.checker.frontend import compile_model
 from quorate.checker.loading.excess import with_excess
-from quorate.checker.pipeline import beyond_limits, execute
+from quorate.checker.pipeline import execute
+from quorate.checker.pipeline.checks import beyond_limits
 from quorate.checker.strategies.bounds.within_types import within_types
 
 from ..support.limits import BACKLOG, CAR_PARK, CHUNKS, CORRECT, add, names_of

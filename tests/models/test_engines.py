@@ -9,7 +9,8 @@ from quorate.checker import Limits
 from quorate.checker.core import symmetry_of
 from quorate.checker.frontend import check_unused
 from quorate.checker.ir.facts import find_facts
-from quorate.checker.pipeline import building, safety_check
+from quorate.checker.pipeline.checks import safety_check
+from quorate.checker.pipeline.results import building
 from quorate.checker.reduction.network_reads import find_network_reads
 from quorate.checker.semantics import Outcome, PropertyEvaluator, System
 from quorate.checker.semantics.facts import facts_of

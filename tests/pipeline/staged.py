@@ -10,7 +10,10 @@ from quorate.checker.core import Coverage, SearchResult, StopReason, Verdict, Vi
 from quorate.checker.core.results.recovery import RecoveryResult
 from quorate.checker.core.results.temporal import TemporalCoverage
 from quorate.checker.frontend.caching import translations
-from quorate.checker.pipeline import automatic, building, execute, goal_check, plan, reviews, safety_check, temporal
+from quorate.checker.pipeline import execute, reviews
+from quorate.checker.pipeline.checks import automatic, goal_check, safety_check, temporal
+from quorate.checker.pipeline.planning import plan
+from quorate.checker.pipeline.results import building
 from quorate.checker.reporting.formats import ReportCase
 from quorate.checker.semantics import instance
 from quorate.checker.strategies import problem

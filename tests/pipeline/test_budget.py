@@ -4,10 +4,10 @@ from dataclasses import replace
 
 import pytest
 
-from quorate.checker.pipeline import budget
-from quorate.checker.pipeline.phases import list_phases
-from quorate.checker.pipeline.plan import hard_limits
-from quorate.checker.pipeline.request import CheckRequest
+from quorate.checker.pipeline.planning import budget
+from quorate.checker.pipeline.planning.phases import list_phases
+from quorate.checker.pipeline.planning.plan import hard_limits
+from quorate.checker.pipeline.requests.request import CheckRequest
 from quorate.checker.runtime.deadline import Deadline
 from quorate.checker.runtime.stop import Stop, naming_time
 from quorate.checker.strategies import scheduler

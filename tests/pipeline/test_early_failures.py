@@ -6,10 +6,11 @@ import pytest
 
 from quorate.checker.core.runs import Search
 from quorate.checker.frontend import compile as front_end
-from quorate.checker.pipeline import execute, goal_check
-from quorate.checker.pipeline.phases import PhaseResult
-from quorate.checker.pipeline.plan import plan_searches
-from quorate.checker.pipeline.request import CheckRequest
+from quorate.checker.pipeline import execute
+from quorate.checker.pipeline.checks import goal_check
+from quorate.checker.pipeline.planning.phases import PhaseResult
+from quorate.checker.pipeline.planning.plan import plan_searches
+from quorate.checker.pipeline.requests.request import CheckRequest
 from quorate.checker.strategies import scheduler
 from quorate.models.language import Cluster, always_eventually, cluster, invariant, require
 

@@ -14,7 +14,8 @@ import pytest
 
 from quorate.checker import Limits, check, check_for, simulate
 from quorate.checker.loading.model import load
-from quorate.checker.pipeline import safety_check, single_search
+from quorate.checker.pipeline import single_search
+from quorate.checker.pipeline.checks import safety_check
 from quorate.checker.strategies.auto_bounds import driver
 from quorate.testing import assert_holds
 

@@ -12,8 +12,8 @@ from click.testing import CliRunner
 
 from quorate.checker import Limits, StopReason, Verdict, check, check_for, simulate
 from quorate.checker.cli import main
-from quorate.checker.pipeline import plan
 from quorate.checker.pipeline.diagnosis import explosion
+from quorate.checker.pipeline.planning import plan
 from quorate.checker.runtime.stop import INTERRUPTED, LimitExceeded, Stop
 from quorate.checker.strategies import unbounded_network
 from quorate.testing import assert_holds

@@ -14,10 +14,10 @@ from quorate.checker import Limits, Verdict, check
 from quorate.checker.cli import progress
 from quorate.checker.core import LimitExceeded, Statistics, StopReason, watchdog
 from quorate.checker.engines.native.tables.local_tables import LocalTables
-from quorate.checker.pipeline import safety_check
+from quorate.checker.pipeline.checks import safety_check
+from quorate.checker.pipeline.diagnosis.huge_models import describe_huge_model
 from quorate.checker.pipeline.execute import run_check
-from quorate.checker.pipeline.huge_models import describe_huge_model
-from quorate.checker.pipeline.request import CheckRequest
+from quorate.checker.pipeline.requests.request import CheckRequest
 from quorate.checker.runtime.deadline import Deadline
 from quorate.checker.runtime.pulse import finding_trace
 from quorate.models.language import (
@@ -171,7 +171,7 @@ def test_a_limit_ends_the_planning_of_automatic_bounds(monkeypatch):
 @pytest.mark.usefixtures("prompt_watchdog")
 @pytest.mark.parametrize("stage", ["Bounds.of", "build_problem"])
 def test_a_limit_ends_a_temporal_check_with_automatic_bounds(monkeypatch, stage):
-    monkeypatch.setattr(f"quorate.checker.pipeline.temporal.{stage}", hang)
+    monkeypatch.setattr(f"quorate.checker.pipeline.checks.temporal.{stage}", hang)
     result = run_check(Junction(), CheckRequest(time_limit=0.3))
     assert (result.verdict, result.stop_reason) == (Verdict.INCONCLUSIVE, StopReason.TIME)
 

@@ -16,7 +16,7 @@ from quorate.checker import Limits, check, check_for, prove, replay, simulate
 from quorate.checker.core import LimitExceeded, Stop, stages
 from quorate.checker.core.counterexamples import reconstruction
 from quorate.checker.pipeline.execute import run_check
-from quorate.checker.pipeline.request import CheckRequest
+from quorate.checker.pipeline.requests.request import CheckRequest
 from quorate.checker.reporting import brief, text
 from quorate.checker.reporting.formats import CaseOutcome, ReportCase
 from quorate.checker.reporting.result_json import as_json

@@ -287,7 +287,7 @@ def test_a_bug_that_needs_five_servers_is_found_with_every_rule_waived(runs, mon
     if runs == "finders":
         purposes = ("new values", "harm of a broken rule")
         perform_only(monkeypatch, lambda run: run.parameters["servers"] == 5 and run.purpose in purposes)
-        monkeypatch.setattr("quorate.checker.pipeline.safety_check.shrink_result", lambda result, *_: result)
+        monkeypatch.setattr("quorate.checker.pipeline.checks.safety_check.shrink_result", lambda result, *_: result)
     protocol = Raft.with_process(KeepsMatchIndex)()
     result = check_for(
         protocol, waive=check(protocol, limits=Limits(states=1), exactly=True).design_rules, recovery=False

@@ -7,8 +7,8 @@ from pathlib import Path
 import pytest
 
 from quorate.checker.pipeline import execute
-from quorate.checker.pipeline.phases import PhaseKind, list_phases
-from quorate.checker.pipeline.request import CheckRequest
+from quorate.checker.pipeline.planning.phases import PhaseKind, list_phases
+from quorate.checker.pipeline.requests.request import CheckRequest
 from quorate.models.language import action, invariant
 
 from ..recovery import mirror

@@ -7,8 +7,8 @@ import pytest
 from click.testing import CliRunner
 
 from quorate.checker.cli import check, main
-from quorate.checker.pipeline.plan import has_first_search, plan_searches
-from quorate.checker.pipeline.request import CheckRequest
+from quorate.checker.pipeline.planning.plan import has_first_search, plan_searches
+from quorate.checker.pipeline.requests.request import CheckRequest
 from quorate.checker.workflows.ci.configuration import load_configuration
 from quorate.checker.workflows.ci.values import KEYS
 from quorate.models.language import ModelError

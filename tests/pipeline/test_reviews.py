@@ -5,8 +5,8 @@ import pytest
 from quorate.checker import Result, check
 from quorate.checker.core import INTERRUPTED, Doubt
 from quorate.checker.pipeline import reviews
-from quorate.checker.pipeline.phases import PhaseKind, list_phases
-from quorate.checker.pipeline.request import CheckRequest
+from quorate.checker.pipeline.planning.phases import PhaseKind, list_phases
+from quorate.checker.pipeline.requests.request import CheckRequest
 from quorate.checker.pipeline.reviews import Occasion
 from quorate.models.classic.die_hard import DieHard
 from quorate.models.language.diagnostics import Code, Diagnostic

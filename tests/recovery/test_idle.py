@@ -5,8 +5,8 @@ from __future__ import annotations
 import pytest
 
 from quorate.checker import check
-from quorate.checker.pipeline.recovery import select_goals
-from quorate.checker.pipeline.request import CheckRequest
+from quorate.checker.pipeline.planning.recovery import select_goals
+from quorate.checker.pipeline.requests.request import CheckRequest
 from quorate.models.language import ModelError, Protocol, recovery_goal
 from quorate.models.language.recovery import recovery_goals
 from quorate.models.mutants import STUCK_MUTANTS

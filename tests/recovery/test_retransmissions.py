@@ -6,8 +6,8 @@ from quorate.checker import Verdict, bmc, check, check_for, prove, simulate
 from quorate.checker.frontend import compile_model
 from quorate.checker.loading import bundled
 from quorate.checker.loading.model import load
-from quorate.checker.pipeline.plan import plan_searches
-from quorate.checker.pipeline.request import CheckRequest
+from quorate.checker.pipeline.planning.plan import plan_searches
+from quorate.checker.pipeline.requests.request import CheckRequest
 from quorate.checker.semantics import System
 from quorate.checker.semantics.retransmissions import declared_retransmissions, with_retransmissions
 from quorate.checker.strategies.bounds import retransmission_bound as flooding

@@ -10,7 +10,7 @@ import pytest
 from quorate import traces
 from quorate.checker import check, check_for, replay
 from quorate.checker.pipeline.execute import run_check
-from quorate.checker.pipeline.request import CheckRequest
+from quorate.checker.pipeline.requests.request import CheckRequest
 from quorate.checker.semantics import System
 from quorate.checker.strategies.recovery import runs, schedule
 from quorate.models.language import (

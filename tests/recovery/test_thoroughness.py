@@ -14,7 +14,7 @@ from quorate.checker.core.runs import Search, Walks
 from quorate.checker.engines.native.base.memory import RegionAllocator
 from quorate.checker.engines.native.recovery import cells, workspace
 from quorate.checker.engines.native.tables import listing
-from quorate.checker.pipeline import goal_check
+from quorate.checker.pipeline.checks import goal_check
 from quorate.checker.runtime.deadline import Deadline
 from quorate.checker.strategies import exhaustive, network_levels, perform
 from quorate.checker.strategies.auto_bounds import budget, extended_budget, initial

@@ -8,7 +8,7 @@ from typing import Literal
 import pytest
 
 from quorate.checker import check, check_for
-from quorate.checker.pipeline import automatic
+from quorate.checker.pipeline.checks import automatic
 from quorate.checker.pipeline.reviews.hints import list_hints
 from quorate.checker.strategies.bounds import adjust
 from quorate.checker.strategies.bounds.frontier import build_scope

@@ -8,7 +8,7 @@ import pytest
 
 from quorate.checker import check, shrink, simulate
 from quorate.checker.core.property_price import PropertyPrice
-from quorate.checker.pipeline import plan
+from quorate.checker.pipeline.planning import plan
 from quorate.checker.runtime.meter import allowing, charge, check_allowance, exempt_from_allowances, measuring
 from quorate.checker.strategies.traces import shrinking
 from quorate.models.language import Bag, Protocol, Range, action, invariant, shared

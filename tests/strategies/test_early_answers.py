@@ -18,7 +18,7 @@ from quorate.checker.core import NotReducible, Statistics
 from quorate.checker.core.run_kinds import Purpose, SearchKind
 from quorate.checker.core.runs import Outcome, Search
 from quorate.checker.pipeline.execute import run_check
-from quorate.checker.pipeline.request import CheckRequest
+from quorate.checker.pipeline.requests.request import CheckRequest
 from quorate.checker.reporting.fallbacks import fallback_rows
 from quorate.checker.runtime import resources
 from quorate.checker.runtime.meter import Cost

@@ -6,7 +6,7 @@ import pytest
 
 from quorate.checker import check
 from quorate.checker.pipeline.execute import run_check
-from quorate.checker.pipeline.request import CheckRequest
+from quorate.checker.pipeline.requests.request import CheckRequest
 from quorate.checker.pipeline.reviews import idle_faults
 from quorate.models.language import (
     Bag,

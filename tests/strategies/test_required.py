@@ -13,7 +13,7 @@ import pytest
 from quorate.checker import check, check_for
 from quorate.checker.core.runs import TOO_MANY_STATES, Outcome, Search, Walks
 from quorate.checker.engines.native.walks import search
-from quorate.checker.pipeline import automatic
+from quorate.checker.pipeline.checks import automatic
 from quorate.checker.runtime.deadline import Deadline
 from quorate.checker.strategies.auto_bounds import extended_budget
 from quorate.checker.strategies.perform import perform

@@ -10,7 +10,7 @@ from quorate.checker import check
 from quorate.checker.core.run_kinds import SearchNetwork
 from quorate.checker.core.runs import Search, Walks
 from quorate.checker.pipeline.execute import run_check
-from quorate.checker.pipeline.request import CheckRequest
+from quorate.checker.pipeline.requests.request import CheckRequest
 from quorate.checker.strategies.auto_bounds.series import follow
 from quorate.checker.strategies.bounds import adjust
 from quorate.checker.strategies.bounds.frontier import build_scope

@@ -50,7 +50,7 @@ def test_no_other_file_sets_a_verdict_or_builds_coverage():
     assert (verdicts, searches, results, coverage) == (
         {"core/results/verdict.py"},
         {"core/results/report.py"},
-        {"pipeline/building.py"},
+        {"pipeline/results/building.py"},
         {"core/results/claims.py"},
     )
 

@@ -292,7 +292,7 @@ def test_a_budget_that_is_over_leaves_out_no_search_of_the_default_check(monkeyp
 
     budget = Deadline.after(100, clock=lambda: time.monotonic() + 1000 * len(has_searched))
     monkeypatch.setattr(temporal_bounds.TemporalSearch, "_perform", note_search)
-    monkeypatch.setattr("quorate.checker.pipeline.temporal.temporal_budget", lambda *_: budget)
+    monkeypatch.setattr("quorate.checker.pipeline.checks.temporal.temporal_budget", lambda *_: budget)
     timed = check_for(toys.Blinkers(), 100, properties=["lights_up"])
     assert (timed.verdict, timed.temporal.parameters) == ("holds", whole.temporal.parameters)
     assert len(has_searched) > 3

@@ -6,7 +6,7 @@ import pytest
 
 from quorate.checker import bmc, check, check_for, prove, replay, simulate
 from quorate.checker.core import ModelFailed
-from quorate.checker.pipeline import real_time
+from quorate.checker.pipeline.checks import real_time
 from quorate.checker.strategies.traces import shrinking
 from quorate.models.language import ModelError
 from quorate.traces import read

@@ -1,1 +1,1 @@
-"""Likely causes of state explosion, for a search that a limit ended."""
+"""What makes a search large or keeps it small: likely causes of state explosion, and bounds that are literals."""

@@ -13,7 +13,7 @@ from ...core.results.diagnosis import Diagnosis
 from ...runtime.supervisor import ForkedWorker, WorkerLost
 from ...semantics import PropertyFailed, System
 from ...strategies.problem import CompiledProblem
-from ..plan import Plan
+from ..planning.plan import Plan
 from .optimisations import find_disabled
 from .value_counts import count_values
 

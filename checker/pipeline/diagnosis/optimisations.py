@@ -19,8 +19,8 @@ from ...reduction.network_reads import find_closing_step, find_network_reads
 from ...semantics import Outcome, PropertyFailed
 from ...strategies.problem import CompiledProblem
 from ...strategies.unbounded_network import has_messages
-from ..plan import Plan
-from ..request import BoundsMode
+from ..planning.plan import Plan
+from ..requests.request import BoundsMode
 
 
 def find_disabled(plan: Plan, compiled: CompiledProblem, result: SearchResult) -> tuple[DisabledOptimisation, ...]:

@@ -21,10 +21,10 @@ from ...engines.symbolic.search import BmcSearch
 from ...loading.excess import ROOMS, with_excess
 from ...semantics import PropertyEvaluator, System
 from ...strategies.problem import CompiledProblem, compile_problem
-from ..building import build_result
-from ..literals import list_literals
-from ..phases import CheckLog
-from ..real_time import without_impossible
+from ..checks.real_time import without_impossible
+from ..diagnosis.literals import list_literals
+from ..planning.phases import CheckLog
+from ..results.building import build_result
 from .goal import ProofModel
 from .pruned_steps import list_capacities, list_doubtful, search_pruned_steps, search_with_needed_keys, with_limits
 from .search import Evidence

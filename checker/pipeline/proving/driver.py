@@ -24,9 +24,9 @@ from ...engines.symbolic.deadline import STUCK_SECONDS, Work
 from ...engines.symbolic.prove import Progress, ProofOptions
 from ...frontend.checks.caveats import model_caveats
 from ...runtime.resources import available_cpus
-from ..building import list_failed_explanations
-from ..early_end import ENDINGS, describe_ending, keeps_violations
-from ..real_time import describe_impossible, repair
+from ..checks.real_time import describe_impossible, repair
+from ..results.building import list_failed_explanations
+from ..results.early_end import ENDINGS, describe_ending, keeps_violations
 from .attempts import Attempts, ScopedProof
 from .fallback import is_better, is_final, may_differ, widen_either_way, without_lists
 from .goal import choose_goal, describe_error, left_out

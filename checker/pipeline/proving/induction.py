@@ -20,7 +20,7 @@ from ...semantics.client_history import RECORDER_LEMMA
 from ...strategies.changes import Change
 from ...strategies.problem import build_problem
 from ..execute import run_check
-from ..request import BoundsMode, CheckRequest, NetworkMode
+from ..requests.request import BoundsMode, CheckRequest, NetworkMode
 from .checks import check_above_bounds
 from .goal import ProofGoal, ProofModel, add_proof_classes
 from .limits import check_limits

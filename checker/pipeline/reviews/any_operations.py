@@ -24,8 +24,8 @@ from ...semantics import Outcome, PropertyEvaluator, StepFailed, System
 from ...semantics.client_history import PAST, PREFIX, RECORDER
 from ...strategies.bounds.facts import Bounds
 from ...strategies.bounds.failures import FailureJudge
-from ..plan import Plan
-from ..request import BoundsMode
+from ..planning.plan import Plan
+from ..requests.request import BoundsMode
 from .evidence import Evidence, Remark
 
 PROPERTY = "linearizable"

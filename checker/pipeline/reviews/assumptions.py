@@ -16,8 +16,8 @@ from ...ir.roles import ParameterRole
 from ...strategies.bounds import adjust
 from ...strategies.bounds.facts import Bounds
 from ...strategies.vacuity.assumptions import find_masking, list_baselines, list_own_ancestors
-from ..plan import is_exact
-from ..request import BoundsMode
+from ..planning.plan import is_exact
+from ..requests.request import BoundsMode
 from .evidence import Evidence, Remark
 
 

@@ -10,9 +10,9 @@ from ...core import SearchResult, Verdict
 from ...frontend.checks.caveats import model_caveats
 from ...ir import Program
 from ...ir.roles import ParameterRole, classify_parameters
-from ..commands import exceeds_capacity
-from ..plan import Plan, message_parameters
-from ..request import BoundsMode
+from ..planning.commands import exceeds_capacity
+from ..planning.plan import Plan, message_parameters
+from ..requests.request import BoundsMode
 from .evidence import Evidence
 
 COLLISION_THRESHOLD = 1e-3

@@ -12,7 +12,7 @@ from ...core import Coverage, Doubt, SearchResult, Stop
 from ...frontend import compile_model
 from ...ir import Program
 from ...strategies.problem import CompiledProblem
-from ..plan import Plan
+from ..planning.plan import Plan
 
 Remark = Diagnostic | Doubt | Stop | Coverage | SearchResult
 """A warning, a doubt or `INTERRUPTED`; or what a review's own search adds: more coverage, or a violation."""

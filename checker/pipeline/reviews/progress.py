@@ -25,7 +25,7 @@ from ...semantics import System
 from ...semantics.lineage import baselines, is_bundled_protocol
 from ...semantics.properties import properties
 from ...strategies.problem import compile_problem
-from ..plan import Plan
+from ..planning.plan import Plan
 from ..single_search import explore_fixed_bounds
 from .evidence import Evidence, Remark
 

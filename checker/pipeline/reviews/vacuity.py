@@ -17,8 +17,8 @@ from ...strategies.vacuity.mappings import MappingSearch
 from ...strategies.vacuity.search import OtherViolation, WitnessSearch
 from ...strategies.vacuity.tautologies import list_tautologies
 from ...strategies.vacuity.untaken import LineSearch
-from ..plan import Plan
-from ..request import BoundsMode
+from ..planning.plan import Plan
+from ..requests.request import BoundsMode
 from .evidence import Evidence, Remark
 
 IN_MEMORY_STATES = 10_000_000

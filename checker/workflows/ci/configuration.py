@@ -15,9 +15,9 @@ from ....models.language.diagnostics import parse_acceptances
 from ....models.language.errors import suggest_names
 from ....models.language.external import Implementation
 from ...loading.model import ModelSpec
-from ...pipeline.plan import validate
+from ...pipeline.planning.plan import validate
 from ...pipeline.proving.request import ProofRequest
-from ...pipeline.request import CheckRequest, Origin
+from ...pipeline.requests.request import CheckRequest, Origin
 from ..saved_traces import read_trace_prefix
 from .document import CHECKS_KEY, ROOT_TABLE, TomlDocument
 from .entry import ConfiguredCheck

@@ -15,10 +15,10 @@ from ....models.language.diagnostics import Acceptance
 from ...loading.importing import ModuleScope, importable_from
 from ...loading.model import ModelSpec
 from ...loading.model_errors import convert_model_errors
-from ...pipeline.commands import to_arguments
-from ...pipeline.plan import choose_bounds
+from ...pipeline.planning.commands import to_arguments
+from ...pipeline.planning.plan import choose_bounds
 from ...pipeline.proving.request import ProofRequest
-from ...pipeline.request import BoundsMode, CheckRequest
+from ...pipeline.requests.request import BoundsMode, CheckRequest
 from .values import PROOF_KEYS
 
 _KEY_BY_ERROR_CODE = {

@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import NamedTuple
 
 from ....models.language import ModelError
-from ...pipeline.plan import is_exact
+from ...pipeline.planning.plan import is_exact
 from ..compare.opened_files import record_opened_files
 from ..compare.pair import Pair
 from ..compare.revision import list_changed_inputs

@@ -19,7 +19,7 @@ from ...loading.importing import importable_from
 from ...loading.model import load, options_for
 from ...loading.model_errors import convert_model_errors
 from ...loading.trace_matching import trace_matches_model
-from ...pipeline.rules import waived_rules
+from ...pipeline.planning.rules import waived_rules
 from ...reporting.formats import CaseResult, ReportCase
 from ...runtime.cache import caching_on_disk
 from ...strategies.traces.property_changes import CHANGED_PROPERTY

@@ -14,9 +14,9 @@ from ....models.language import ModelError
 from ....models.language.diagnostics import Code, Diagnostic
 from ...core import FinishedRun, Options, Problem, Result, Statistics, Stop, StopReason, symmetry_of
 from ...core.results.proof import Proof
-from ...pipeline.budget import REPORT_SECONDS
-from ...pipeline.building import build_result
-from ...pipeline.phases import CheckLog
+from ...pipeline.planning.budget import REPORT_SECONDS
+from ...pipeline.planning.phases import CheckLog
+from ...pipeline.results.building import build_result
 from ...reporting.formats import CaseOutcome, ReportCase
 from ...runtime.pool import WorkerPool
 from ...runtime.resources import divide_memory

@@ -15,8 +15,8 @@ from ....models.language import ModelError
 from ....models.language.diagnostics import parse_acceptances
 from ....models.language.proofs import declared_proof
 from ....models.language.protocol import explicit_parameters
-from ...pipeline.options import Stronger
-from ...pipeline.request import OPTIONS
+from ...pipeline.requests.options import Stronger
+from ...pipeline.requests.request import OPTIONS
 from ..compare.weakening import Weakening
 from .entry import ConfiguredCheck
 from .values import KEYS

@@ -11,8 +11,8 @@ from ....models.language.diagnostics import parse_acceptances
 from ....models.language.errors import suggest_names
 from ...loading.durations import parse_seconds
 from ...loading.memory_sizes import parse_bytes
-from ...pipeline.options import Choice, Duration, Folder, Integer, Memory, Switch, Text, Texts, Value
-from ...pipeline.request import OPTIONS
+from ...pipeline.requests.options import Choice, Duration, Folder, Integer, Memory, Switch, Text, Texts, Value
+from ...pipeline.requests.request import OPTIONS
 
 
 class InvalidConfigValue(Exception):

@@ -11,8 +11,8 @@ from ....models.language import ModelError
 from ...core import ANY, Limits, ModelFailed, Progress, Result, Verdict
 from ...frontend import compile_model
 from ...pipeline.execute import run_check
-from ...pipeline.plan import is_exact, with_deadline
-from ...pipeline.request import BoundsMode, CheckRequest
+from ...pipeline.planning.plan import is_exact, with_deadline
+from ...pipeline.requests.request import BoundsMode, CheckRequest
 from ...strategies.problem import has_safety_properties
 from .builder import build_comparison
 from .comparison import Comparison

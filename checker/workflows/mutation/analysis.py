@@ -14,8 +14,8 @@ from ...core import Limits, Options, Result, StopReason, Verdict
 from ...core.runs import Outcome, Run
 from ...frontend import compile_model
 from ...pipeline.execute import run_check
-from ...pipeline.plan import choose_bounds, list_pinned
-from ...pipeline.request import BoundsMode, CheckRequest
+from ...pipeline.planning.plan import choose_bounds, list_pinned
+from ...pipeline.requests.request import BoundsMode, CheckRequest
 from ...runtime.deadline import Deadline
 from ...runtime.resources import divide_memory
 from ...strategies.bounds import adjust

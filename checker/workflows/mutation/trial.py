@@ -11,7 +11,7 @@ from ....traces.display.model_values import format_bounds
 from ...core import Result, Verdict
 from ...frontend import compile_model
 from ...pipeline.execute import run_check
-from ...pipeline.request import CheckRequest
+from ...pipeline.requests.request import CheckRequest
 from .behaviour import BehaviourSample, Difference
 from .edits import Edit
 from .mistakes import EditKind

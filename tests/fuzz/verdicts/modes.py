@@ -16,8 +16,9 @@ from quorate.checker.core import Ceiling, Limits, NotReducible, Options, Scale, 
 from quorate.checker.core.results.proof import Answer
 from quorate.checker.engines.native.tables import passes
 from quorate.checker.frontend import compile_model
-from quorate.checker.pipeline import goal_check, reviews, safety_check, single_search
-from quorate.checker.pipeline.real_time import without_impossible
+from quorate.checker.pipeline import reviews, single_search
+from quorate.checker.pipeline.checks import goal_check, safety_check
+from quorate.checker.pipeline.checks.real_time import without_impossible
 from quorate.checker.pipeline.reviews.vacuity import find_vacuous_properties
 from quorate.checker.runtime.meter import STEP_SECONDS
 from quorate.checker.semantics import System

@@ -3,7 +3,7 @@
 from unittest.mock import patch
 
 from quorate.checker import check_for, replay, shrink
-from quorate.checker.pipeline import safety_check
+from quorate.checker.pipeline.checks import safety_check
 from quorate.checker.strategies.traces import shortest_trace, shrinking
 from quorate.models.language import ModelError
 from quorate.traces import Replay

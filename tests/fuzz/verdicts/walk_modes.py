@@ -13,7 +13,7 @@ from quorate.checker.engines.native.walks.cells import GRADUAL_FAMILY
 from quorate.checker.engines.native.walks.linking import WALK_KERNELS
 from quorate.checker.engines.native.walks.simulation import NativeWalker
 from quorate.checker.frontend import compile_model
-from quorate.checker.pipeline.real_time import without_impossible
+from quorate.checker.pipeline.checks.real_time import without_impossible
 from quorate.checker.strategies.exhaustive import run_on_engine
 from quorate.checker.strategies.problem import build_problem
 

@@ -10,9 +10,11 @@ import pytest
 
 from quorate.checker.core.run_kinds import WalkEngine
 from quorate.checker.core.runs import WALK_STEPS, Walks
-from quorate.checker.pipeline import building, execute, goal_check, reviews, safety_check
+from quorate.checker.pipeline import execute, reviews
+from quorate.checker.pipeline.checks import goal_check, safety_check
 from quorate.checker.pipeline.proving import goal as proof_goal
 from quorate.checker.pipeline.proving import search as proof_search
+from quorate.checker.pipeline.results import building
 from quorate.checker.strategies import exhaustive, perform, problem
 from quorate.checker.strategies.auto_bounds import driver
 from quorate.checker.strategies.recovery import runs, schedule

@@ -9,7 +9,7 @@ from random import Random
 from quorate.checker import check
 from quorate.checker.core import ANY, Limits, Verdict
 from quorate.checker.pipeline.execute import run_check
-from quorate.checker.pipeline.request import CheckRequest
+from quorate.checker.pipeline.requests.request import CheckRequest
 
 from ...differential import MismatchError
 from ..oracle.language import marks

@@ -5,7 +5,8 @@ from dataclasses import replace
 import pytest
 
 from quorate.checker.ir.parameter_uses import ParameterUses
-from quorate.checker.pipeline import plan, reviews
+from quorate.checker.pipeline import reviews
+from quorate.checker.pipeline.planning import plan
 from quorate.checker.pipeline.reviews import progress as dead_candidates
 from quorate.checker.reduction import crashes
 from quorate.checker.reduction.monotonicity import MonotonicityScope

@@ -5,7 +5,7 @@ from unittest.mock import patch
 
 from quorate.checker import check, check_for, prove, replay
 from quorate.checker.core import ModelFailed
-from quorate.checker.pipeline import beyond_limits
+from quorate.checker.pipeline.checks import beyond_limits
 from quorate.traces import Replay
 
 from ...differential import MismatchError

@@ -7,38 +7,38 @@ from collections.abc import Callable, Sequence
 from dataclasses import replace
 from functools import cache, cached_property, partial
 
-from ...models.language import Protocol
-from ...models.language.recovery import RecoveryGoal, recovery_goals
-from ..core import Ceiling, Options, Progress, SearchResult, Statistics, Stop, StopReason, TracePrefix
-from ..core.counterexamples.keeping import keep
-from ..core.results.coverage import Coverage
-from ..core.runs import Log, Outcome, Run
-from ..core.stages import EXPLAINING, SHRINKING, stage
-from ..frontend import compile_model
-from ..runtime.deadline import NEVER, Deadline
-from ..runtime.resources import memory_used
-from ..semantics.recovery import RecoveryScope
-from ..strategies.bounds.facts import Bounds
-from ..strategies.problem import CompiledProblem, build_problem
-from ..strategies.query import SearchQuery
-from ..strategies.recovery.bounds import recovery_bounds
-from ..strategies.recovery.runs import GoalRunner
-from ..strategies.recovery.schedule import RecoverySchedule
-from ..strategies.recovery.search import StuckSearch, describe_stuck, is_answer, with_stage
-from ..strategies.recovery.undecided import is_undecided
-from ..strategies.scheduler import Scheduler
-from ..strategies.schedules import Schedule, Work, is_violation
-from ..strategies.traces.shrinking import shrink_result
-from ..strategies.vacuity.confirmation import confirm_precondition
-from .budget import explicit_seconds, given_time, share_seconds
-from .commands import Commands, follow_up_arguments
-from .literals import list_literals
-from .phases import Phase, PhaseResult
-from .plan import Plan, choose_bounds
-from .recovery import plan_enumeration
-from .request import BoundsMode, CheckRequest
-from .reviews import Evidence, Occasion, review
-from .single_search import explore_fixed_bounds, search_options
+from ....models.language import Protocol
+from ....models.language.recovery import RecoveryGoal, recovery_goals
+from ...core import Ceiling, Options, Progress, SearchResult, Statistics, Stop, StopReason, TracePrefix
+from ...core.counterexamples.keeping import keep
+from ...core.results.coverage import Coverage
+from ...core.runs import Log, Outcome, Run
+from ...core.stages import EXPLAINING, SHRINKING, stage
+from ...frontend import compile_model
+from ...runtime.deadline import NEVER, Deadline
+from ...runtime.resources import memory_used
+from ...semantics.recovery import RecoveryScope
+from ...strategies.bounds.facts import Bounds
+from ...strategies.problem import CompiledProblem, build_problem
+from ...strategies.query import SearchQuery
+from ...strategies.recovery.bounds import recovery_bounds
+from ...strategies.recovery.runs import GoalRunner
+from ...strategies.recovery.schedule import RecoverySchedule
+from ...strategies.recovery.search import StuckSearch, describe_stuck, is_answer, with_stage
+from ...strategies.recovery.undecided import is_undecided
+from ...strategies.scheduler import Scheduler
+from ...strategies.schedules import Schedule, Work, is_violation
+from ...strategies.traces.shrinking import shrink_result
+from ...strategies.vacuity.confirmation import confirm_precondition
+from ..diagnosis.literals import list_literals
+from ..planning.budget import explicit_seconds, given_time, share_seconds
+from ..planning.commands import Commands, follow_up_arguments
+from ..planning.phases import Phase, PhaseResult
+from ..planning.plan import Plan, choose_bounds
+from ..planning.recovery import plan_enumeration
+from ..requests.request import BoundsMode, CheckRequest
+from ..reviews import Evidence, Occasion, review
+from ..single_search import explore_fixed_bounds, search_options
 
 REUSABLE_BYTES = 2**29
 """The memory that a worker of the recovery check may still hold to do another run."""

@@ -8,10 +8,10 @@ from enum import Enum, auto
 from pathlib import Path
 from typing import Annotated, get_args, get_origin, get_type_hints
 
-from ...traces import Source
-from ..core import Limits, WalkOptions
-from ..loading.model import ModelSpec
-from ..strategies.exhaustive import Engine
+from ....traces import Source
+from ...core import Limits, WalkOptions
+from ...loading.model import ModelSpec
+from ...strategies.exhaustive import Engine
 from .options import (
     Choice,
     Duration,

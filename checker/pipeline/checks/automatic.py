@@ -5,20 +5,20 @@ from __future__ import annotations
 from dataclasses import replace
 from functools import partial
 
-from ...traces import Trace
-from ..core import ModelFailed, SearchResult, WalkOptions
-from ..runtime.deadline import Deadline
-from ..strategies.auto_bounds.driver import AutomaticCheck, search_with_automatic_bounds
-from ..strategies.auto_bounds.long_walks import LongWalks
-from ..strategies.bounds.facts import Bounds
-from ..strategies.problem import CompiledProblem
-from ..strategies.query import SearchQuery
-from ..strategies.scheduler import Scheduler
-from ..strategies.simulation import run_simulation
-from .diagnosis.explosion import diagnose_early
-from .plan import Plan, SearchSettings
-from .request import BoundsMode
-from .rules import describe_later_error, find_earlier_violation
+from ....traces import Trace
+from ...core import ModelFailed, SearchResult, WalkOptions
+from ...runtime.deadline import Deadline
+from ...strategies.auto_bounds.driver import AutomaticCheck, search_with_automatic_bounds
+from ...strategies.auto_bounds.long_walks import LongWalks
+from ...strategies.bounds.facts import Bounds
+from ...strategies.problem import CompiledProblem
+from ...strategies.query import SearchQuery
+from ...strategies.scheduler import Scheduler
+from ...strategies.simulation import run_simulation
+from ..diagnosis.explosion import diagnose_early
+from ..planning.plan import Plan, SearchSettings
+from ..planning.rules import describe_later_error, find_earlier_violation
+from ..requests.request import BoundsMode
 
 
 def search_automatically(

@@ -12,26 +12,26 @@ from collections.abc import Iterable
 from dataclasses import dataclass, replace
 from pathlib import Path
 
-from ...models.language import ModelError, Place, Protocol
-from ...models.language.external import is_external
-from ...models.language.never import NEVER_PREFIX
-from ...models.language.protocol import explicit_parameters
-from ...traces import open_recording
-from ..core import Limits, Scale, Violation, assertion_place
-from ..frontend import compile_model
-from ..ir import Assert, walk
-from ..ir.roles import network_bound_names
-from ..loading.trace_matching import takes_a_retransmission
-from ..reduction.network_reads import find_closing_step
-from ..semantics.properties import declares_invariants
-from ..semantics.retransmissions import declared_retransmissions, takes_retransmissions, with_retransmissions
-from ..strategies import scheduler
-from ..strategies.exhaustive import Engine
-from ..strategies.problem import add_never_property, has_safety_properties
-from ..strategies.unbounded_network import has_messages
+from ....models.language import ModelError, Place, Protocol
+from ....models.language.external import is_external
+from ....models.language.never import NEVER_PREFIX
+from ....models.language.protocol import explicit_parameters
+from ....traces import open_recording
+from ...core import Limits, Scale, Violation, assertion_place
+from ...frontend import compile_model
+from ...ir import Assert, walk
+from ...ir.roles import network_bound_names
+from ...loading.trace_matching import takes_a_retransmission
+from ...reduction.network_reads import find_closing_step
+from ...semantics.properties import declares_invariants
+from ...semantics.retransmissions import declared_retransmissions, takes_retransmissions, with_retransmissions
+from ...strategies import scheduler
+from ...strategies.exhaustive import Engine
+from ...strategies.problem import add_never_property, has_safety_properties
+from ...strategies.unbounded_network import has_messages
+from ..requests.options import FirstSearch
+from ..requests.request import OPTIONS, BoundsMode, CheckRequest, NetworkMode, Origin
 from .budget import fits_default, share_seconds, watchdog_seconds
-from .options import FirstSearch
-from .request import OPTIONS, BoundsMode, CheckRequest, NetworkMode, Origin
 from .rules import select_unwaived
 
 OPTIONAL_WORK = 120.0

@@ -13,22 +13,22 @@ from dataclasses import dataclass, replace
 from enum import Enum
 from typing import NamedTuple
 
-from ...models.language import ModelError, Protocol
-from ...models.language.diagnostics import Code, Diagnostic
-from ...models.language.recovery import RecoveryGoal
-from ..core import SearchResult, Verdict
-from ..frontend import compile_model
-from ..ir import Program
-from ..semantics.facts import facts_of
-from ..semantics.timers.timing import EXACT
-from ..strategies.problem import CompiledProblem
+from ....models.language import ModelError, Protocol
+from ....models.language.diagnostics import Code, Diagnostic
+from ....models.language.recovery import RecoveryGoal
+from ...core import SearchResult, Verdict
+from ...frontend import compile_model
+from ...ir import Program
+from ...semantics.facts import facts_of
+from ...semantics.timers.timing import EXACT
+from ...strategies.problem import CompiledProblem
+from ..requests.request import BoundsMode, CheckRequest
 from .budget import RECOVERY_SHARE, REVIEW_SHARE, TEMPORAL_SHARE, without_temporal_share
 from .commands import NO_COMMANDS, Commands
+from .formulas import select_temporal
 from .plan import Plan, SearchSettings, choose_bounds, has_safety_search, in_memory, plan_remainder, plan_searches
 from .recovery import select_goals
-from .request import BoundsMode, CheckRequest
 from .rules import request_guarantees, waived_rules
-from .temporal import select_temporal
 
 
 class PhaseKind(Enum):

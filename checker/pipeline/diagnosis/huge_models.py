@@ -11,12 +11,12 @@ from collections.abc import Callable, Iterable, Mapping
 from contextlib import suppress
 from typing import Any
 
-from ...models.language import ModelError, Process, Protocol, Ref
-from ...models.language.external import is_external
-from ...models.language.hints import is_admitted
-from ...models.language.protocol import cluster_classes
-from ...traces.display.model_values import format_bounds
-from ..semantics.domains import (
+from ....models.language import ModelError, Process, Protocol, Ref
+from ....models.language.external import is_external
+from ....models.language.hints import is_admitted
+from ....models.language.protocol import cluster_classes
+from ....traces.display.model_values import format_bounds
+from ...semantics.domains import (
     DictDomain,
     Domain,
     MapDomain,
@@ -25,9 +25,9 @@ from ..semantics.domains import (
     TupleDomain,
     UnionDomain,
 )
-from ..semantics.facts import facts_of
-from ..semantics.resolve import Resolver
-from ..semantics.shape import action_names, fields_of, parameters_of
+from ...semantics.facts import facts_of
+from ...semantics.resolve import Resolver
+from ...semantics.shape import action_names, fields_of, parameters_of
 
 MANY_VALUES = 50_000
 MANY_STEPS = 100_000

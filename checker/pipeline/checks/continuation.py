@@ -12,13 +12,13 @@ import time
 from collections.abc import Callable, Sequence
 from dataclasses import replace
 
-from ...models.language.diagnostics import Code, Diagnostic
-from ..core import INTERRUPTED, Doubt, LimitExceeded, Limits, SearchResult, Stop, StopReason, Verdict, decide
-from ..core.results.claims import lead_with
-from ..core.watchdog import enforce_time_limit
-from .phases import CheckLog, FirstSearches, PhaseResult
-from .plan import in_memory
-from .request import BoundsMode, CheckRequest
+from ....models.language.diagnostics import Code, Diagnostic
+from ...core import INTERRUPTED, Doubt, LimitExceeded, Limits, SearchResult, Stop, StopReason, Verdict, decide
+from ...core.results.claims import lead_with
+from ...core.watchdog import enforce_time_limit
+from ..planning.phases import CheckLog, FirstSearches, PhaseResult
+from ..planning.plan import in_memory
+from ..requests.request import BoundsMode, CheckRequest
 
 _FOR_ALL_BOUNDS = (
     Code.UNTAKEN_STEP,

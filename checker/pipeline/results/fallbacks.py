@@ -5,13 +5,13 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
-from ...models.language import Fifo, MessageSet, Network, Place
-from ...models.language.diagnostics import ENGINE_FALLBACKS, Code, Diagnostic, select_warnings
-from ..core import SearchResult
-from ..core.results.diagnosis import DisabledOptimisation
-from .diagnosis.optimisations import lost_network_reduction, lost_symmetry, wants_symmetry
-from .phases import PhaseResult
-from .request import BoundsMode
+from ....models.language import Fifo, MessageSet, Network, Place
+from ....models.language.diagnostics import ENGINE_FALLBACKS, Code, Diagnostic, select_warnings
+from ...core import SearchResult
+from ...core.results.diagnosis import DisabledOptimisation
+from ..diagnosis.optimisations import lost_network_reduction, lost_symmetry, wants_symmetry
+from ..planning.phases import PhaseResult
+from ..requests.request import BoundsMode
 
 
 def list_fallbacks(result: SearchResult, ran: Sequence[PhaseResult]) -> tuple[DisabledOptimisation, ...]:

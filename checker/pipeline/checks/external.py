@@ -4,18 +4,18 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from ...models.language import ModelError
-from ...models.language.external import node_arguments
-from ..core import Options, SearchResult
-from ..semantics import System
-from ..strategies.external.check import ExternalQuery, check_nodes
-from ..strategies.external.jobs import Selection
-from ..strategies.problem import disable_steps, validate_names
-from .commands import LONGER_SECONDS, Commands, to_arguments
-from .phases import Phase, PhaseResult
-from .plan import Plan, has_first_search
-from .request import OPTIONS, BoundsMode, CheckRequest
-from .reviews import Evidence, Occasion, review
+from ....models.language import ModelError
+from ....models.language.external import node_arguments
+from ...core import Options, SearchResult
+from ...semantics import System
+from ...strategies.external.check import ExternalQuery, check_nodes
+from ...strategies.external.jobs import Selection
+from ...strategies.problem import disable_steps, validate_names
+from ..planning.commands import LONGER_SECONDS, Commands, to_arguments
+from ..planning.phases import Phase, PhaseResult
+from ..planning.plan import Plan, has_first_search
+from ..requests.request import OPTIONS, BoundsMode, CheckRequest
+from ..reviews import Evidence, Occasion, review
 
 UNSUPPORTED = ("deadlock", "symmetry", "engine", "checkpoint", "resume", "disk", "cluster", "shards")
 """The fields of a request that need a model's source or stored states."""

@@ -7,16 +7,16 @@ from collections.abc import Iterator, Mapping
 from dataclasses import replace
 from typing import NamedTuple
 
-from ...models.language import Bag, Fifo
-from ...models.language.never import NEVER_PREFIX
-from ...models.language.parameters import format_parameter_value, without_derived
-from ..core import ANY, SearchResult
-from ..loading.parameters import defaults
-from ..semantics.retransmissions import declared_retransmissions
-from ..strategies.bounds.retransmission_bound import can_flood
-from .options import Memory
+from ....models.language import Bag, Fifo
+from ....models.language.never import NEVER_PREFIX
+from ....models.language.parameters import format_parameter_value, without_derived
+from ...core import ANY, SearchResult
+from ...loading.parameters import defaults
+from ...semantics.retransmissions import declared_retransmissions
+from ...strategies.bounds.retransmission_bound import can_flood
+from ..requests.options import Memory
+from ..requests.request import OPTIONS, CheckRequest
 from .plan import Plan, message_parameters, names_message_bounds
-from .request import OPTIONS, CheckRequest
 
 LONGER_SECONDS = 60.0
 

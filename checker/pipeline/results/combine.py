@@ -14,13 +14,13 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 from functools import cached_property
 
-from ...models.language.diagnostics import Code, Diagnostic, distinct_causes
-from ..core import INTERRUPTED, Doubt, SearchResult, Stop, StopReason, Verdict, Violation
-from ..core.results.search_result import collect_pruned
-from ..core.results.verdict import restate
-from .phases import CheckLog, Phase, PhaseKind, PhaseResult
-from .plan import choose_bounds
-from .request import BoundsMode
+from ....models.language.diagnostics import Code, Diagnostic, distinct_causes
+from ...core import INTERRUPTED, Doubt, SearchResult, Stop, StopReason, Verdict, Violation
+from ...core.results.search_result import collect_pruned
+from ...core.results.verdict import restate
+from ..planning.phases import CheckLog, Phase, PhaseKind, PhaseResult
+from ..planning.plan import choose_bounds
+from ..requests.request import BoundsMode
 
 _SAFETY = (PhaseKind.SAFETY, PhaseKind.DEADLOCK, PhaseKind.REMAINDER)
 

@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
-from ...models.language import Place, Protocol
-from ...models.language.diagnostics import Code, Diagnostic
-from ...models.language.errors import place_of
-from ...models.language.protocol import cluster_classes
+from ....models.language import Place, Protocol
+from ....models.language.diagnostics import Code, Diagnostic
+from ....models.language.errors import place_of
+from ....models.language.protocol import cluster_classes
 
 _ABOUT_METHODS = (
     Code.UNTAKEN_STEP,

@@ -12,19 +12,19 @@ from collections.abc import Sequence
 from contextlib import suppress
 from dataclasses import replace
 
-from ...models.language import ModelError, Protocol
-from ...models.language.diagnostics import Code, Diagnostic
-from ...models.language.errors import suggest_names
-from ...traces import Trace
-from ...traces.display.model_values import format_source_path
-from ...traces.moments import Kind
-from ..core import Doubt, ModelFailed, SearchResult, Verdict, decide
-from ..core.failures import amend
-from ..semantics import PropertyEvaluator, PropertyFailed, System
-from ..semantics.evaluator import violated_properties
-from ..semantics.properties import properties
+from ....models.language import ModelError, Protocol
+from ....models.language.diagnostics import Code, Diagnostic
+from ....models.language.errors import suggest_names
+from ....traces import Trace
+from ....traces.display.model_values import format_source_path
+from ....traces.moments import Kind
+from ...core import Doubt, ModelFailed, SearchResult, Verdict, decide
+from ...core.failures import amend
+from ...semantics import PropertyEvaluator, PropertyFailed, System
+from ...semantics.evaluator import violated_properties
+from ...semantics.properties import properties
+from ..requests.request import CheckRequest
 from .budget import guarantee_seconds
-from .request import CheckRequest
 
 
 def waived_rules(protocol: Protocol, request: CheckRequest) -> tuple[str, ...]:

@@ -5,18 +5,18 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import fields, replace
 
-from ...models.language import Protocol
-from ...models.language.diagnostics import Code, Diagnostic, with_distinct_names
-from ...models.language.external import is_external
-from ...models.language.limits import declared_limits
-from ...models.language.recovery import recovery_goals
-from ..core import Result, SearchResult, Violation
-from ..core.counterexamples.reconstruction import FailedExplanation
-from ..core.results.verdict import settle
-from ..ir.parameter_kinds import find_parameter_kinds
-from .diagnosis.explosion import diagnose
+from ....models.language import Protocol
+from ....models.language.diagnostics import Code, Diagnostic, with_distinct_names
+from ....models.language.external import is_external
+from ....models.language.limits import declared_limits
+from ....models.language.recovery import recovery_goals
+from ...core import Result, SearchResult, Violation
+from ...core.counterexamples.reconstruction import FailedExplanation
+from ...core.results.verdict import settle
+from ...ir.parameter_kinds import find_parameter_kinds
+from ..diagnosis.explosion import diagnose
+from ..planning.phases import CheckLog, PhaseKind
 from .fallbacks import explain_bounded_network, list_fallbacks, merge_fallback_warnings
-from .phases import CheckLog, PhaseKind
 from .warning_lines import add_line
 
 

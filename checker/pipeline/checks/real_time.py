@@ -10,14 +10,14 @@ from collections.abc import Callable
 from dataclasses import replace
 from functools import partial
 
-from ...models.language import Protocol
-from ...models.language.diagnostics import Code, Diagnostic
-from ...models.language.protocol import as_instance_of, with_extension
-from ...traces import Moment, Trace
-from ...traces.replaying.verify import retake
-from ...traces.timing.missing_expiries import add_missing_expiries
-from ...traces.timing.times import NO_TIMES
-from ..core import (
+from ....models.language import Protocol
+from ....models.language.diagnostics import Code, Diagnostic
+from ....models.language.protocol import as_instance_of, with_extension
+from ....traces import Moment, Trace
+from ....traces.replaying.verify import retake
+from ....traces.timing.missing_expiries import add_missing_expiries
+from ....traces.timing.times import NO_TIMES
+from ...core import (
     Doubt,
     LimitExceeded,
     ModelFailed,
@@ -28,16 +28,16 @@ from ..core import (
     Violation,
     verify_and_explain,
 )
-from ..core.results.verdict import restate
-from ..semantics import Outcome, State, System
-from ..semantics.timers.timing import ExactTime
-from ..strategies.exhaustive import aborted_run
-from ..strategies.problem import compile_problem
-from .budget import explicit_seconds
-from .commands import NO_COMMANDS
-from .phases import CheckLog, Phase
-from .plan import choose_bounds, in_memory
-from .request import BoundsMode, CheckRequest
+from ...core.results.verdict import restate
+from ...semantics import Outcome, State, System
+from ...semantics.timers.timing import ExactTime
+from ...strategies.exhaustive import aborted_run
+from ...strategies.problem import compile_problem
+from ..planning.budget import explicit_seconds
+from ..planning.commands import NO_COMMANDS
+from ..planning.phases import CheckLog, Phase
+from ..planning.plan import choose_bounds, in_memory
+from ..requests.request import BoundsMode, CheckRequest
 
 EXACT_STATES = 200_000
 """The default limit of a search with exact time and fixed bounds."""

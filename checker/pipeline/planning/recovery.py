@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from ...models.language import Fifo, ModelError, Protocol
-from ...models.language.recovery import RecoveryGoal, goal_functions, recovery_goals
-from ..ir.changes import changed_classes, unchanged_protocols
+from ....models.language import Fifo, ModelError, Protocol
+from ....models.language.recovery import RecoveryGoal, goal_functions, recovery_goals
+from ...ir.changes import changed_classes, unchanged_protocols
+from ..requests.request import BoundsMode, CheckRequest
 from .plan import Plan, choose_bounds, plan_searches
-from .request import BoundsMode, CheckRequest
 
 
 def select_goals(protocol: Protocol, request: CheckRequest) -> tuple[RecoveryGoal, ...]:

@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from ..core import SearchResult
-from ..ir import Program
-from ..ir.literal_bounds import literal_bounds
+from ...core import SearchResult
+from ...ir import Program
+from ...ir.literal_bounds import literal_bounds
 
 
 def list_literals(program: Program, result: SearchResult) -> tuple[str, ...]:

@@ -19,30 +19,30 @@ from dataclasses import replace
 from functools import cached_property
 from typing import NamedTuple
 
-from ...models.language import ModelError, Protocol
-from ...models.language.arithmetic import names_in
-from ...models.language.diagnostics import Code, Diagnostic
-from ...models.language.excess import NETWORK, excess_of, name_excess
-from ...models.language.external import is_external
-from ...traces import Trace
-from ..core import INTERRUPTED, Doubt, ModelFailed, SearchResult, StopReason, Violation
-from ..core.results.excess import describe_excess, warn_beyond, warn_of_overrun
-from ..core.results.verdict import restate
-from ..core.stages import stage
-from ..ir import Program
-from ..ir.parameter_flow import ParameterFlow
-from ..ir.parameter_kinds import ParameterKind, ParameterKinds, find_parameter_kinds
-from ..ir.parameter_uses import ParameterUses
-from ..ir.type_bounds import names_in_bounds
-from ..loading.excess import ROOMS, with_excess
-from ..semantics.shape import Shape
-from ..strategies.bounds.missing_keys import list_missing_keys
-from ..strategies.bounds.overruns import excuse_overrun, rests_on_enforced
-from ..strategies.bounds.within_types import within_types
-from .budget import seconds_beyond_limits
-from .phases import CheckLog
-from .plan import choose_bounds, in_memory
-from .request import BoundsMode, CheckRequest
+from ....models.language import ModelError, Protocol
+from ....models.language.arithmetic import names_in
+from ....models.language.diagnostics import Code, Diagnostic
+from ....models.language.excess import NETWORK, excess_of, name_excess
+from ....models.language.external import is_external
+from ....traces import Trace
+from ...core import INTERRUPTED, Doubt, ModelFailed, SearchResult, StopReason, Violation
+from ...core.results.excess import describe_excess, warn_beyond, warn_of_overrun
+from ...core.results.verdict import restate
+from ...core.stages import stage
+from ...ir import Program
+from ...ir.parameter_flow import ParameterFlow
+from ...ir.parameter_kinds import ParameterKind, ParameterKinds, find_parameter_kinds
+from ...ir.parameter_uses import ParameterUses
+from ...ir.type_bounds import names_in_bounds
+from ...loading.excess import ROOMS, with_excess
+from ...semantics.shape import Shape
+from ...strategies.bounds.missing_keys import list_missing_keys
+from ...strategies.bounds.overruns import excuse_overrun, rests_on_enforced
+from ...strategies.bounds.within_types import within_types
+from ..planning.budget import seconds_beyond_limits
+from ..planning.phases import CheckLog
+from ..planning.plan import choose_bounds, in_memory
+from ..requests.request import BoundsMode, CheckRequest
 
 FAR_EXCESS = 4
 """The least room of the second search. One step may add as much as the limit itself, so it has that room too."""
@@ -402,13 +402,13 @@ class _NodeRepetition(_Repetition):
 
     @cached_property
     def _kinds(self) -> ParameterKinds:
-        from ..strategies.external.limits import list_read_parameters  # other checks start sooner without it
+        from ...strategies.external.limits import list_read_parameters  # other checks start sooner without it
 
         observed = dict.fromkeys(list_read_parameters(type(self._protocol)), ParameterKind.OBSERVED)
         return ParameterKinds(observed, fixed=frozenset(), run_lengths=frozenset(), search_bounds=frozenset())
 
     def _list_pruning(self, result: SearchResult) -> set[str]:
-        from ..strategies.external.bounds import list_field_bounds
+        from ...strategies.external.bounds import list_field_bounds
 
         model = type(self._protocol)
         pruning = set(result.pruned)

@@ -10,17 +10,17 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from ...models.language import ModelError, Protocol
-from ...models.language.diagnostics import Code, Diagnostic
-from ...models.language.excuses import describe_internal_error
-from ...models.language.external import is_external
-from ..core import INTERRUPTED, Doubt, LimitExceeded, SearchResult, Stop, StopReason, decide
-from ..core.stages import EXPLAINING, SHRINKING, StageReporter
-from .commands import suggest_commands
-from .phases import CheckLog
-from .plan import plan_searches
-from .request import CheckRequest
-from .rules import describe_later_error
+from ....models.language import ModelError, Protocol
+from ....models.language.diagnostics import Code, Diagnostic
+from ....models.language.excuses import describe_internal_error
+from ....models.language.external import is_external
+from ...core import INTERRUPTED, Doubt, LimitExceeded, SearchResult, Stop, StopReason, decide
+from ...core.stages import EXPLAINING, SHRINKING, StageReporter
+from ..planning.commands import suggest_commands
+from ..planning.phases import CheckLog
+from ..planning.plan import plan_searches
+from ..planning.rules import describe_later_error
+from ..requests.request import CheckRequest
 
 ENDINGS = (Exception, LimitExceeded, KeyboardInterrupt)
 """Everything that can end a check early."""
@@ -74,7 +74,7 @@ def log_kept_result(protocol: Protocol, request: CheckRequest, result: SearchRes
     """Return the log of a result whose phase did not finish."""
     plan = plan_searches(protocol, request)
     if is_external(protocol):
-        from .external import suggest_node_commands  # other models start sooner without it
+        from ..checks.external import suggest_node_commands  # other models start sooner without it
 
         return CheckLog(result, commands=suggest_node_commands(plan, result))
     return CheckLog(result, commands=suggest_commands(plan, request, result))

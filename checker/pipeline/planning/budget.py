@@ -9,8 +9,8 @@ from __future__ import annotations
 import time
 from dataclasses import replace
 
-from ..runtime.deadline import Clock, Deadline
-from .request import CheckRequest
+from ...runtime.deadline import Clock, Deadline
+from ..requests.request import CheckRequest
 
 TEMPORAL_SHARE = 1 / 3
 """The part of the budget that temporal properties get, if there are other properties."""

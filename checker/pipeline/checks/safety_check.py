@@ -7,23 +7,23 @@ import time
 from collections.abc import Sequence
 from dataclasses import replace
 
-from ...models.language.external import is_external
-from ..core import ModelFailed, Progress, SearchResult, TracePrefix
-from ..core.counterexamples.keeping import keep
-from ..core.watchdog import enforce_time_limit
-from ..strategies.problem import CompiledProblem, compile_problem
-from ..strategies.query import SearchQuery
-from ..strategies.scheduler import Scheduler
-from ..strategies.traces.shrinking import shrink_result
-from ..strategies.vacuity.pruned_steps import explain_pruned_steps
-from .commands import suggest_commands
-from .literals import list_literals
-from .phases import Phase, PhaseKind, PhaseResult
-from .plan import Plan, SearchSettings
-from .request import BoundsMode, CheckRequest
-from .reviews import Evidence, Occasion, review
-from .rules import as_undecided, with_earlier_violation
-from .single_search import explore_fixed_bounds, search_options
+from ....models.language.external import is_external
+from ...core import ModelFailed, Progress, SearchResult, TracePrefix
+from ...core.counterexamples.keeping import keep
+from ...core.watchdog import enforce_time_limit
+from ...strategies.problem import CompiledProblem, compile_problem
+from ...strategies.query import SearchQuery
+from ...strategies.scheduler import Scheduler
+from ...strategies.traces.shrinking import shrink_result
+from ...strategies.vacuity.pruned_steps import explain_pruned_steps
+from ..diagnosis.literals import list_literals
+from ..planning.commands import suggest_commands
+from ..planning.phases import Phase, PhaseKind, PhaseResult
+from ..planning.plan import Plan, SearchSettings
+from ..planning.rules import as_undecided, with_earlier_violation
+from ..requests.request import BoundsMode, CheckRequest
+from ..reviews import Evidence, Occasion, review
+from ..single_search import explore_fixed_bounds, search_options
 
 
 def check_safety(

@@ -1,0 +1,1 @@
+"""The ranking of the phases of a check, and the `Result` that users get."""
