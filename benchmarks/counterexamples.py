@@ -34,7 +34,7 @@ from unittest.mock import patch
 from quorate.checker import Limits, Result, Violation, check, check_for
 from quorate.checker.core import SearchResult
 from quorate.checker.frontend import compile_model
-from quorate.checker.ir.roles import ParameterRole, classify_parameters
+from quorate.checker.parameters.roles import ParameterRole, classify_parameters
 from quorate.checker.pipeline.checks import goal_check, safety_check
 from quorate.checker.runtime.pool import run_forked
 from quorate.checker.strategies.traces.shrinking import shrink_result

@@ -4,7 +4,9 @@ import pytest
 
 from quorate.models.language.memo import unchanging_models
 
-COMPILER = tuple(f"quorate.checker.{part}." for part in ("frontend", "ir", "codegen.layout", "codegen.lower"))
+COMPILER = tuple(
+    f"quorate.checker.{part}." for part in ("frontend", "ir", "parameters", "codegen.layout", "codegen.lower")
+)
 
 
 class _MonkeyPatch(pytest.MonkeyPatch):

@@ -14,7 +14,7 @@ LAYERS = [
     ["models/language", "asyncio_node"],
     ["checker/semantics", "invariants", "checker/runtime"],
     ["models", "traces", "checker/ir", "checker/nodes"],
-    ["checker/plots"],
+    ["checker/parameters", "checker/plots"],
     ["logs", "checker/frontend", "checker/core"],
     ["checker/codegen", "checker/reduction", "checker/loading", "checker/definitions"],
     ["checker/engines"],

@@ -12,8 +12,8 @@ from ...models.language.protocol import explicit_parameters, with_explicit, with
 from .. import ir
 from ..frontend import compile_model
 from ..ir.features import heard_classes
-from ..ir.parameter_reads import ParameterReads
 from ..ir.type_bounds import state_types, walk_types
+from ..parameters.reads import ParameterReads
 from ..semantics.domains import RecordDomain
 from ..semantics.shape import Shape
 

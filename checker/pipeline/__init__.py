@@ -1,9 +1,9 @@
 """The checking pipeline: request, plan, phases, reviews, result.
 
-`plan_searches` chooses bounds, network mode and storage; later phases and fallbacks may narrow that choice. Warnings
-about narrower searches and reproduction commands are derived from the plan. With `--time`, `planning/budget.py` gives each phase
-a share. Real code has no IR, so `checks/external.py` runs its safety phases with bounds from annotations.
+Every entry point builds one of the `requests`. `planning` lists its phases, and chooses bounds, network mode and
+storage; later phases and fallbacks may narrow that choice. Warnings about narrower searches and reproduction commands
+are derived from the plan. With `--time`, each phase gets a share.
 
-Searches and phases return a `SearchResult`. `reviews` adds warnings and doubts to it, and `results` ranks the phases
-and makes the `Result` that users get.
+`execute.py` runs the phases by the code in `checks`, and each returns a `SearchResult`. `reviews` adds warnings and
+doubts to it. `results` ranks the phases, and makes the `Result` that users get.
 """

@@ -9,7 +9,7 @@ from ...models.language.memo import once_per_check
 from ...models.language.protocol import try_parameters
 from ...traces import Trace
 from .. import ir
-from ..ir.roles import constrained_parameters, message_only_bounds, network_bound_names
+from ..parameters.roles import constrained_parameters, message_only_bounds, network_bound_names
 from ..semantics import Kind, Step, System
 
 _MANY = 10**6

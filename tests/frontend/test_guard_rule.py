@@ -7,8 +7,8 @@ import pytest
 from quorate.checker.frontend import compile_model
 from quorate.checker.ir.digest import semantic_digest
 from quorate.checker.ir.instance import Instance
-from quorate.checker.ir.roles import ParameterRole, classify_parameters
 from quorate.checker.ir.routes import find_routes
+from quorate.checker.parameters.roles import ParameterRole, classify_parameters
 from quorate.checker.semantics import System
 from quorate.models.language import (
     AtMost,

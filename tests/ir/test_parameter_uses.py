@@ -7,7 +7,7 @@ from typing import Annotated
 import pytest
 
 from quorate.checker.frontend import compile_model
-from quorate.checker.ir.parameter_uses import ParameterUses, Use
+from quorate.checker.parameters.uses import ParameterUses, Use
 from quorate.models.language import (
     Bag,
     Cluster,

@@ -5,7 +5,7 @@ from typing import Annotated
 import pytest
 
 from quorate.checker.frontend import compile_model
-from quorate.checker.ir.roles import ParameterRole, classify_parameters
+from quorate.checker.parameters.roles import ParameterRole, classify_parameters
 from quorate.models.classic.chang_roberts import ChangRoberts
 from quorate.models.language import AtMost, Cluster, Process, Protocol, Range, Size, action, cluster, require, shared
 

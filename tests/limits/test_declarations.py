@@ -8,7 +8,7 @@ from quorate.checker import bmc, check, check_for, prove, simulate
 from quorate.checker.core import ModelFailed, Scale
 from quorate.checker.frontend import compile_model
 from quorate.checker.ir.digest import semantic_digest
-from quorate.checker.ir.parameter_kinds import ParameterKind, find_parameter_kinds
+from quorate.checker.parameters.kinds import ParameterKind, find_parameter_kinds
 from quorate.models.language import ModelError
 
 from ..support.limits import AS_BOUND, AS_LIMIT, CAR_PARK, CORRECT, LEAVES, UNGUARDED, add, edit

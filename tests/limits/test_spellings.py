@@ -4,7 +4,7 @@ import pytest
 
 from quorate.checker import check, prove, replay
 from quorate.checker.frontend import compile_model
-from quorate.checker.ir.parameter_kinds import ParameterKind, find_parameter_kinds
+from quorate.checker.parameters.kinds import ParameterKind, find_parameter_kinds
 
 from ..support.limits import names_of
 

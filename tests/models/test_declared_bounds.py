@@ -5,8 +5,8 @@ from typing import Annotated
 import pytest
 
 from quorate.checker import check
-from quorate.checker.ir.parameter_kinds import find_parameter_kinds
 from quorate.checker.loading.bundled import everything
+from quorate.checker.parameters.kinds import find_parameter_kinds
 from quorate.checker.strategies.recovery.bounds import recovery_bounds
 from quorate.models.classic.alternating_bit import AlternatingBit
 from quorate.models.language import Range, action, invariant, require, search_bound, shared

@@ -8,7 +8,7 @@ import pytest
 
 from quorate.checker import Limits, Violation, shrink, simulate
 from quorate.checker.frontend import compile_model
-from quorate.checker.ir.roles import ParameterRole, classify_parameters
+from quorate.checker.parameters.roles import ParameterRole, classify_parameters
 from quorate.checker.semantics import Kind, Outcome, Step, System
 from quorate.checker.strategies.traces import local_search, shortest_trace
 from quorate.models.language import Protocol, Range, action, constraint, invariant, require, shared

@@ -10,7 +10,7 @@ from quorate.checker import ModelFailed
 from quorate.checker.core.runs import Search, Walks
 from quorate.checker.frontend import compile_model
 from quorate.checker.ir import Assert, walk
-from quorate.checker.ir.size_failures import sizes_behind_assertion
+from quorate.checker.parameters.size_failures import sizes_behind_assertion
 from quorate.checker.strategies.bounds import remainders
 from quorate.checker.strategies.perform import perform
 

@@ -6,7 +6,7 @@ import pytest
 
 from quorate.checker import bmc, check, check_for, prove
 from quorate.checker.frontend import compile_model
-from quorate.checker.ir.durations import TimeRole, classify_time_parameters
+from quorate.checker.parameters.durations import TimeRole, classify_time_parameters
 from quorate.traces.timing import real_clocks
 
 from ..codegen.lower.harness import load

@@ -27,6 +27,7 @@ _SOURCES = (
     "models/language",
     "checker/semantics",
     "checker/ir",
+    "checker/parameters",
     "checker/frontend",
     "checker/core",
     "checker/reduction",

@@ -30,11 +30,11 @@ from ...core.results.excess import describe_excess, warn_beyond, warn_of_overrun
 from ...core.results.verdict import restate
 from ...core.stages import stage
 from ...ir import Program
-from ...ir.parameter_flow import ParameterFlow
-from ...ir.parameter_kinds import ParameterKind, ParameterKinds, find_parameter_kinds
-from ...ir.parameter_uses import ParameterUses
 from ...ir.type_bounds import names_in_bounds
 from ...loading.excess import ROOMS, with_excess
+from ...parameters.flow import ParameterFlow
+from ...parameters.kinds import ParameterKind, ParameterKinds, find_parameter_kinds
+from ...parameters.uses import ParameterUses
 from ...semantics.shape import Shape
 from ...strategies.bounds.missing_keys import list_missing_keys
 from ...strategies.bounds.overruns import excuse_overrun, rests_on_enforced

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from ...core import SearchResult
 from ...ir import Program
-from ...ir.literal_bounds import literal_bounds
+from ...parameters.literal_bounds import literal_bounds
 
 
 def list_literals(program: Program, result: SearchResult) -> tuple[str, ...]:

@@ -1,1 +1,1 @@
-"""The decisions before a search: the phases of a request, their bounds and budgets, and the commands that repeat them."""
+"""The decisions before a search: the phases of a request, their bounds and budgets, and their commands."""

@@ -18,8 +18,8 @@ from ....models.language.protocol import Extension, as_instance_of, with_extensi
 from ...core import ModelFailed, Violation
 from ...core.results.excess import describe_excess, warn_of_overrun
 from ...ir import Program
-from ...ir.parameter_kinds import find_parameter_kinds
 from ...ir.type_bounds import bounds_of, names_in_bounds, state_types
+from ...parameters.kinds import find_parameter_kinds
 from ...strategies.bounds.missing_keys import list_missing_keys
 from ...strategies.bounds.overruns import excuse_overrun, rests_on_enforced
 from .goal import ProofModel

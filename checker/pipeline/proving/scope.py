@@ -14,9 +14,9 @@ from ....models.language.proofs import declared_proof
 from ....models.language.protocol import explicit_parameters, with_explicit
 from ...frontend import compile_model
 from ...ir import Program
-from ...ir.literal_bounds import fault_budget, literal_bounds
-from ...ir.roles import ParameterRole, classify_parameters, constrained_parameters
 from ...loading.model import ModelSpec
+from ...parameters.literal_bounds import fault_budget, literal_bounds
+from ...parameters.roles import ParameterRole, classify_parameters, constrained_parameters
 from ...strategies.bounds.facts import Bounds
 from .goal import ProofModel
 from .request import ProofRequest

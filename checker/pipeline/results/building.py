@@ -13,7 +13,7 @@ from ....models.language.recovery import recovery_goals
 from ...core import Result, SearchResult, Violation
 from ...core.counterexamples.reconstruction import FailedExplanation
 from ...core.results.verdict import settle
-from ...ir.parameter_kinds import find_parameter_kinds
+from ...parameters.kinds import find_parameter_kinds
 from ..diagnosis.explosion import diagnose
 from ..planning.phases import CheckLog, PhaseKind
 from .fallbacks import explain_bounded_network, list_fallbacks, merge_fallback_warnings

@@ -19,7 +19,7 @@ from ...core.results.search_result import Violation
 from ...core.runs import Search
 from ...ir import Program
 from ...ir.callgraph import fields_read
-from ...ir.parameter_uses import ParameterUses
+from ...parameters.uses import ParameterUses
 from ...semantics import Outcome, PropertyEvaluator, StepFailed, System
 from ...semantics.client_history import PAST, PREFIX, RECORDER
 from ...strategies.bounds.facts import Bounds

@@ -9,7 +9,7 @@ from ....models.language.diagnostics import Code, Diagnostic
 from ...core import SearchResult, Verdict
 from ...frontend.checks.caveats import model_caveats
 from ...ir import Program
-from ...ir.roles import ParameterRole, classify_parameters
+from ...parameters.roles import ParameterRole, classify_parameters
 from ..planning.commands import exceeds_capacity
 from ..planning.plan import Plan, message_parameters
 from ..requests.request import BoundsMode

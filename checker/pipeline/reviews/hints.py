@@ -8,7 +8,7 @@ from ....models.language.diagnostics import Code, Diagnostic
 from ....models.language.external import is_external
 from ...core import Parameters
 from ...frontend import compile_model
-from ...ir.durations import TimeRole, classify_time_parameters
+from ...parameters.durations import TimeRole, classify_time_parameters
 from ...strategies.bounds.facts import Bounds
 from .evidence import Evidence
 

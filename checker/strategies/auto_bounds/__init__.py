@@ -30,7 +30,7 @@ search there is an *unbounded attempt*. Step 2 then runs twice: as attempts, wit
 
 Every model gets the same rows. Each has a *bound template*, such as "three voters, four rounds, one item", which
 `templates` turns into the model's parameters. Deep bugs need many rounds, a long log or a fifth voter, but rarely all
-at once, so most rows raise few bounds. Which values are the same protocol is a separate question, for `ir/roles.py`,
+at once, so most rows raise few bounds. Which values are the same protocol is a separate question, for `parameters`,
 and each parameter that it fixes has a reason that the result prints. An analysis of rounds or voters only narrows a
 column or adds runs, so a gap in it leaves no model with a shallow check. Walks find most bugs sooner, and cover
 nothing. A `Focus` steers them towards changed code, unchecked design rules and processes that disagree.

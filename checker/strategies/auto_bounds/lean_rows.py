@@ -18,7 +18,7 @@ from ....models.language.protocol import explicit_parameters
 from ...core import Parameters
 from ...ir import SymbolT
 from ...ir.actors import find_actors, size_names
-from ...ir.roles import ParameterRole, counted_groups
+from ...parameters.roles import ParameterRole, counted_groups
 from ...semantics import Outcome, PropertyFailed, System
 from ..bounds import adjust
 from ..bounds.facts import Bounds

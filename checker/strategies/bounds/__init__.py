@@ -1,6 +1,6 @@
 """The bounds of a model: how they can change, and which values it supports.
 
-For every phase, `ir/parameter_uses.py` says what each parameter limits, and `byzantine_sizes.py` how a Byzantine
+For every phase, `parameters/uses.py` says what each parameter limits, and `byzantine_sizes.py` how a Byzantine
 cluster grows. `facts.py` collects their answers in `Bounds`, `adjust.py` raises and lowers bounds, and `frontier.py`
 says which of them could still add states to a search.
 

@@ -29,7 +29,7 @@ from ... import ir
 from ...core import Parameters
 from ...ir.callgraph import walk_reachable
 from ...ir.quorums import majority_groups
-from ...ir.roles import ParameterRole, loose_thresholds
+from ...parameters.roles import ParameterRole, loose_thresholds
 
 MAX_GROWTH = 8
 """The most processes that one more faulty process may need."""

@@ -18,9 +18,8 @@ from ....models.language.protocol import explicit_parameters
 from ... import ir
 from ...core import ANY, Parameters, SearchResult
 from ...ir.actors import find_actors, member_field_types
-from ...ir.literal_bounds import LiteralBound, literal_bounds
-from ...ir.parameter_uses import IN_STEPS, SILENT, ParameterUses, Use
-from ...ir.roles import (
+from ...parameters.literal_bounds import LiteralBound, literal_bounds
+from ...parameters.roles import (
     ParameterRole,
     classify_parameters,
     counted_groups,
@@ -35,6 +34,7 @@ from ...ir.roles import (
     time_constants,
     voter_groups,
 )
+from ...parameters.uses import IN_STEPS, SILENT, ParameterUses, Use
 from ...semantics.client_history import is_recorded_client
 from .byzantine_sizes import Resilience, find_resilience
 from .indirect import list_indirect_bounds

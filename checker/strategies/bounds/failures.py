@@ -36,7 +36,7 @@ from ...core.runs import Run
 from ...core.source_files import locate_exception
 from ...frontend import compile_model
 from ...ir import Program
-from ...ir.size_failures import (
+from ...parameters.size_failures import (
     find_deciding_line,
     has_line,
     is_explicit_failure,

@@ -17,10 +17,10 @@ from functools import partial
 from ....models.language.parameters import without_derived
 from ...core import ANY, SearchResult
 from ...core.runs import Frontier, Scope
-from ...ir.parameter_uses import Use
-from ...ir.roles import (
+from ...parameters.roles import (
     ParameterRole,
 )
+from ...parameters.uses import Use
 from .adjust import increase
 from .facts import Bounds
 

@@ -8,8 +8,8 @@ from ....models.language import Protocol
 from ....models.language.parameters import dependent_parameters
 from ....models.language.protocol import try_parameters
 from ... import ir
-from ...ir.parameter_uses import ParameterUses
-from ...ir.roles import ParameterRole, byzantine_thresholds, classify_parameters, indirect_bounds
+from ...parameters.roles import ParameterRole, byzantine_thresholds, classify_parameters, indirect_bounds
+from ...parameters.uses import ParameterUses
 
 
 def list_indirect_bounds(program: ir.Program, protocol: Protocol, uses: ParameterUses) -> list[str]:

@@ -18,10 +18,10 @@ from ....models.language.parameters import source_parameters
 from ....traces import Trace
 from ...core import ModelFailed
 from ...frontend import compile_model
-from ...ir.parameter_kinds import find_parameter_kinds
-from ...ir.parameter_reads import ParameterReads
 from ...ir.type_bounds import own_nodes
 from ...loading.excess import with_excess
+from ...parameters.kinds import find_parameter_kinds
+from ...parameters.reads import ParameterReads
 from ...semantics import Outcome, State, System
 from .overrun_experiments import find_overrun, find_stop_at_lower_value
 

@@ -35,8 +35,8 @@ from ... import ir
 from ...core.results.excess import find_outgrown_specification, warn_of_overrun
 from ...definitions.compiled import source_name
 from ...frontend import compile_model
-from ...ir.parameter_flow import Located, ParameterFlow
-from ...ir.parameter_kinds import find_parameter_kinds
+from ...parameters.flow import Located, ParameterFlow
+from ...parameters.kinds import find_parameter_kinds
 from ...semantics import Kind, Step, System
 from .overrun_experiments import NEEDS_EVERY_STEP, fails_at_higher_value, find_overrun, find_stop_at_lower_value
 

@@ -7,10 +7,10 @@ from ....models.language.limits import declared_limits
 from ....models.language.parameters import source_parameters
 from ...ir import Broadcast, Program, Send
 from ...ir.callgraph import walk_reachable
-from ...ir.parameter_kinds import find_parameter_kinds
-from ...ir.parameter_uses import IN_STEPS
-from ...ir.roles import ParameterRole, byzantine_thresholds, counter_bounds, time_constants
-from ...ir.stored_bounds import find_stored_bounds
+from ...parameters.kinds import find_parameter_kinds
+from ...parameters.roles import ParameterRole, byzantine_thresholds, counter_bounds, time_constants
+from ...parameters.stored_bounds import find_stored_bounds
+from ...parameters.uses import IN_STEPS
 from ...semantics.recovery import RecoveryBounds
 from ..bounds.facts import Bounds
 

@@ -12,7 +12,7 @@ from dataclasses import replace
 from ....models.language.diagnostics import Code, Diagnostic, FailingRun
 from ....traces import Trace
 from ...core.results.excess import advise_on_kind
-from ...ir.parameter_kinds import find_parameter_kinds
+from ...parameters.kinds import find_parameter_kinds
 from .runs import Checked, GoalRunner, Reliance
 
 

@@ -30,7 +30,7 @@ from ...core.stored_state import StoredState
 from ...engines.native.walks.linking import WALK_KERNELS
 from ...engines.native.walks.simulation import NativeWalker
 from ...engines.reference import Walker
-from ...ir.parameter_kinds import find_parameter_kinds
+from ...parameters.kinds import find_parameter_kinds
 from ...runtime.meter import charge, measuring
 from ...semantics import PropertyFailed, State, System
 from ...semantics.recovery import RecoveryChecker, RecoveryScope, Undecided

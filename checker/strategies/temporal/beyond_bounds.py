@@ -19,9 +19,9 @@ from ....models.language.protocol import as_instance_of, try_parameters
 from ...core.labelled_graph import GOAL, OUTSIDE, PRUNED, LabelledGraph
 from ...ir import Order, walk
 from ...ir.callgraph import fields_read, reachable_functions
-from ...ir.parameter_kinds import find_parameter_kinds
-from ...ir.stored_bounds import find_stored_bounds
 from ...ir.type_bounds import parameters_read
+from ...parameters.kinds import find_parameter_kinds
+from ...parameters.stored_bounds import find_stored_bounds
 from ...semantics import Cut, Outcome, PropertyFailed, State, Step, System
 from ...semantics.raised_states import NotExtendable, RaisedStates
 from ...semantics.temporal import Atom, TemporalSpecification

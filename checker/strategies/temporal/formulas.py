@@ -30,9 +30,9 @@ from ...engines.native.base.memory import RegionAllocator
 from ...engines.native.cycles.extended_graph import ExtendedGraph
 from ...engines.native.cycles.search import CycleSearch, LassoPath, Pattern
 from ...ir import Program
-from ...ir.parameter_kinds import find_parameter_kinds
-from ...ir.parameter_uses import Use
-from ...ir.roles import ParameterRole, byzantine_thresholds, time_constants
+from ...parameters.kinds import find_parameter_kinds
+from ...parameters.roles import ParameterRole, byzantine_thresholds, time_constants
+from ...parameters.uses import Use
 from ...semantics import Step
 from ...semantics.temporal import Atom
 from ..bounds.facts import Bounds

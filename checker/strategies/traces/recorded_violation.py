@@ -14,7 +14,7 @@ from ....traces.stored.states import decode_state, encode_state
 from ...frontend.declarations.source import SourceIndex
 from ...ir import Function, Parameter, Program, walk
 from ...ir.callgraph import fields_read, reachable_functions
-from ...ir.roles import protocol_constants
+from ...parameters.roles import protocol_constants
 from ...semantics import Outcome, PropertyFailed, State, System
 from ...semantics.timers.timing import is_generated_file
 

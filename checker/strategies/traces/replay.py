@@ -21,11 +21,11 @@ from ....traces import replay as follow
 from ....traces.replaying.similarity import describe_missing_name
 from ...core.results.excess import warn_beyond
 from ...frontend import compile_model
-from ...ir.parameter_kinds import find_parameter_kinds
-from ...ir.roles import ParameterRole, classify_parameters, protocol_constants
 from ...loading.excess import ROOMS, with_excess, with_named_excess
 from ...loading.trace_matching import with_recorded_proofs
 from ...nodes.lifetime import closing_nodes
+from ...parameters.kinds import find_parameter_kinds
+from ...parameters.roles import ParameterRole, classify_parameters, protocol_constants
 from ...reduction.abstraction import with_capacity
 from ...semantics import System
 from ..bounds.overruns import excuse_partial_room

@@ -31,8 +31,8 @@ from ...core.counterexamples.reconstruction import without_explanation
 from ...core.runs import covers
 from ...core.stages import EXPLAINING, SHRINKING, reporting_stages, stage
 from ...frontend import compile_model
-from ...ir.roles import ParameterRole
 from ...nodes.lifetime import asking_until, closing_nodes
+from ...parameters.roles import ParameterRole
 from ...runtime.cache import caching_on_disk
 from ...runtime.meter import allowing, check_allowance
 from ...semantics import System

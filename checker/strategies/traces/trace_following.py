@@ -16,8 +16,8 @@ from ....traces.replaying.updating.translation import Translation, rename_title
 from ....traces.stored.steps import title_of
 from ...definitions.stored import list_recorded_steps, match_step_code
 from ...frontend import compile_model
-from ...ir.parameter_kinds import find_parameter_kinds
-from ...ir.roles import ParameterRole, classify_parameters
+from ...parameters.kinds import find_parameter_kinds
+from ...parameters.roles import ParameterRole, classify_parameters
 from ...semantics import System
 from ...semantics.properties import properties
 from .name_search import Attempt, NameSearch, Suggested

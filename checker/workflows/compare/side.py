@@ -8,7 +8,7 @@ from typing import NamedTuple
 from ....models.language.limits import declared_limits
 from ....models.language.memo import unchanging_models
 from ...definitions.model import Definitions
-from ...ir.parameter_kinds import ParameterKind, find_parameter_kinds
+from ...parameters.kinds import ParameterKind, find_parameter_kinds
 from ...semantics import System
 from ...semantics.instance import Instance
 from .version import Version, list_design_parameters

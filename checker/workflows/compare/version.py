@@ -15,10 +15,10 @@ from ....models.language.protocol import cluster_classes, explicit_parameters, t
 from ....models.language.recovery import recovery_functions
 from ....models.language.sources import nested_code
 from ...frontend import ModelErrors, compile_model
-from ...ir.roles import ParameterRole, classify_parameters, protocol_constants
 from ...loading.importing import ModuleScope
 from ...loading.model import WITH, LoadedModel, load
 from ...loading.parameters import defaults, instantiate_model
+from ...parameters.roles import ParameterRole, classify_parameters, protocol_constants
 from ...semantics.retransmissions import takes_retransmissions, with_retransmissions
 from ...strategies.bounds.facts import Bounds
 from .encoding import encode_value

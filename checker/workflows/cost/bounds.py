@@ -11,8 +11,8 @@ from ...frontend import compile_model
 from ...ir.callgraph import reachable_functions
 from ...ir.expressions import Parameter
 from ...ir.program import Program
-from ...ir.roles import ParameterRole, byzantine_thresholds, classify_parameters, history_only_bounds
 from ...ir.walk import walk
+from ...parameters.roles import ParameterRole, byzantine_thresholds, classify_parameters, history_only_bounds
 from ...semantics import State, System
 
 AMPLE_CAPACITY = 1000

@@ -29,7 +29,7 @@ from ....traces.export.text import annotate_steps, format_reason_lines
 from ....traces.export.viewer_data import build_viewer_data
 from ....traces.stored.evidence import encode_step_in, find_evidence
 from ...frontend import compile_model
-from ...ir.roles import ParameterRole, classify_parameters
+from ...parameters.roles import ParameterRole, classify_parameters
 from ...semantics import Cut, Outcome, PropertyFailed, State, Step, StepFailed, System, Tried
 from ...strategies.traces.replay import MAX_BOUND_INCREASES
 from ...strategies.traces.replay import replay as replay_with_room

@@ -10,7 +10,7 @@ from typing import Any
 from .....models.language import ModelError, Protocol
 from .....models.language.parameters import without_derived
 from .....models.language.protocol import try_parameters
-from ....ir.roles import ParameterRole, classify_parameters
+from ....parameters.roles import ParameterRole, classify_parameters
 from ....semantics import State, System
 from ....semantics.steps import DUPLICATE
 from ..context import EncodingContext

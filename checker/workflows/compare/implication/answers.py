@@ -12,7 +12,7 @@ from .....models.language.parameters import without_derived
 from .....models.language.protocol import try_parameters
 from ....definitions.model import Key
 from ....definitions.parts import Renames, rename
-from ....ir.parameter_kinds import find_parameter_kinds
+from ....parameters.kinds import find_parameter_kinds
 from ..encoding import encode_value
 from ..side import Side
 from ..steps.edits import Aspect, StepEdit

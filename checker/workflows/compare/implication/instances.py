@@ -20,7 +20,7 @@ from ....engines.symbolic.deadline import LimitReached, Work, limited
 from ....engines.symbolic.solving.queries import BASE_RLIMIT, Sat, SolverResult, solve_once
 from ....engines.symbolic.system.states import with_plain_network
 from ....ir.callgraph import NETWORK_READS, walk_reachable
-from ....ir.roles import ParameterRole, classify_parameters
+from ....parameters.roles import ParameterRole, classify_parameters
 from ....strategies.auto_bounds.templates import HIGH, BoundTemplate, lower_until_cheap, resolve
 from ....strategies.bounds import adjust
 from ....strategies.bounds.facts import Bounds

@@ -4,7 +4,7 @@ from dataclasses import replace
 
 import pytest
 
-from quorate.checker.ir.parameter_uses import ParameterUses
+from quorate.checker.parameters.uses import ParameterUses
 from quorate.checker.pipeline import reviews
 from quorate.checker.pipeline.planning import plan
 from quorate.checker.pipeline.reviews import progress as dead_candidates

@@ -5,7 +5,7 @@ from collections import Counter
 import pytest
 
 from quorate.checker import check
-from quorate.checker.ir import parameter_kinds
+from quorate.checker.parameters import kinds as parameter_kinds
 from quorate.checker.pipeline import execute
 
 from ....tiers import thin

@@ -5,12 +5,12 @@ from __future__ import annotations
 from ...models.language import Bag, Fifo
 from ...models.language.arithmetic import names_in
 from ...models.language.faults import budget_of
-from .expressions import Domain, Every, Literal, MakeMap, MapOf, MapUpdate, Parameter, Range
-from .fits import parts
-from .program import Function, Program
-from .statements import Broadcast, Send
-from .types import Bound, DictT, Int, MapT, SeqT, SetT, SymbolT, Type
-from .walk import walk
+from ..ir.expressions import Domain, Every, Literal, MakeMap, MapOf, MapUpdate, Parameter, Range
+from ..ir.fits import parts
+from ..ir.program import Function, Program
+from ..ir.statements import Broadcast, Send
+from ..ir.types import Bound, DictT, Int, MapT, SeqT, SetT, SymbolT, Type
+from ..ir.walk import walk
 
 
 class BoundRules:

@@ -12,9 +12,8 @@ from collections.abc import Iterable, Iterator
 
 from ...models.language.arithmetic import names_in
 from ...models.language.memo import once_per_check
-from ..semantics.raised_states import StoredBounds
-from .callgraph import walk_reachable
-from .expressions import (
+from ..ir.callgraph import walk_reachable
+from ..ir.expressions import (
     Call,
     Conditional,
     Domain,
@@ -31,13 +30,14 @@ from .expressions import (
     Replace,
     Widen,
 )
-from .fits import parts
-from .frozen import Node
-from .printer import show_expr
-from .program import Program
-from .statements import Assert, Assign, Broadcast, Require, Return, Send, ToField
-from .types import Int, MapT, SeqT, SymbolT, Type
-from .walk import children, walk
+from ..ir.fits import parts
+from ..ir.frozen import Node
+from ..ir.printer import show_expr
+from ..ir.program import Program
+from ..ir.statements import Assert, Assign, Broadcast, Require, Return, Send, ToField
+from ..ir.types import Int, MapT, SeqT, SymbolT, Type
+from ..ir.walk import children, walk
+from ..semantics.raised_states import StoredBounds
 
 _IGNORES_KEYS = Assign, Call, Conditional, Equal, MakeRecord, MakeTuple, MapItem, MapUpdate, Replace, Return, Widen
 """The nodes that pass on or look into a map, and do the same however many keys it has."""

@@ -12,15 +12,15 @@ from enum import Enum, auto
 from ...models.language.arithmetic import names_in
 from ...models.language.memo import once_per_check
 from ...models.language.parameters import dependent_parameters
+from ..ir.expressions import Arithmetic, ArithmeticOp, Call, Equal, Expr, Literal, Order, Parameter, ReadField
+from ..ir.frozen import Node
+from ..ir.program import Program
+from ..ir.statements import Require
+from ..ir.timers import is_timer_field, list_timers
+from ..ir.types import Int, MapT, OptionalT, Type
+from ..ir.value_flow import Value, ValueFlow
+from ..ir.walk import walk
 from ..semantics.timers.timing import START, is_generated_file
-from .expressions import Arithmetic, ArithmeticOp, Call, Equal, Expr, Literal, Order, Parameter, ReadField
-from .frozen import Node
-from .program import Program
-from .statements import Require
-from .timers import is_timer_field, list_timers
-from .types import Int, MapT, OptionalT, Type
-from .value_flow import Value, ValueFlow
-from .walk import walk
 
 
 class TimeRole(Enum):

@@ -17,12 +17,12 @@ from ...models.language import Place
 from ...models.language.arithmetic import names_in
 from ...models.language.parameters import dependent_parameters
 from .. import ir
+from ..ir.callgraph import reachable_functions
+from ..ir.quorums import counted_types, processes_in
+from ..ir.routes import sending_clusters
+from ..ir.value_flow import Value, ValueFlow
 from ..semantics.traversal import BreadthFirst
-from .callgraph import reachable_functions
 from .positions import Positions
-from .quorums import counted_types, processes_in
-from .routes import sending_clusters
-from .value_flow import Value, ValueFlow
 
 _REARRANGEMENTS = ir.Enumerate, ir.MapPairs, ir.MapValues, ir.Reversed, ir.Slice, ir.Sorted, ir.ToSeq, ir.ToSet
 

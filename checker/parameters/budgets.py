@@ -15,9 +15,9 @@ from collections.abc import Iterable, Iterator, Mapping
 
 from ...models.language.memo import once_per_check
 from .. import ir
-from .callgraph import reachable_functions
-from .fits import parts
-from .value_flow import Value, ValueFlow
+from ..ir.callgraph import reachable_functions
+from ..ir.fits import parts
+from ..ir.value_flow import Value, ValueFlow
 
 _SELECTIONS = (
     ir.MapItem,

@@ -23,10 +23,9 @@ from ...models.language.fields import StorageClass
 from ...models.language.limits import declared_limits
 from ...models.language.memo import once_per_check
 from ...models.language.parameters import Derived, dependent_parameters, source_parameters
-from .actors import find_actors, size_names
-from .callgraph import reachable_functions
-from .durations import TimeRole, classify_time_parameters
-from .expressions import (
+from ..ir.actors import find_actors, size_names
+from ..ir.callgraph import reachable_functions
+from ..ir.expressions import (
     Arithmetic,
     ArithmeticOp,
     Concat,
@@ -43,15 +42,12 @@ from .expressions import (
     SeqItem,
     Slice,
 )
-from .fits import parts
-from .frozen import Node
-from .parameter_kinds import find_parameter_kinds
-from .parameter_uses import IN_STEPS, ParameterUses, Use
-from .program import Program
-from .quorums import counted_types, halved_groups, majority_groups
-from .statements import Assign, ToField
-from .thresholds import Threshold, find_thresholds
-from .type_bounds import (
+from ..ir.fits import parts
+from ..ir.frozen import Node
+from ..ir.program import Program
+from ..ir.quorums import counted_types, halved_groups, majority_groups
+from ..ir.statements import Assign, ToField
+from ..ir.type_bounds import (
     bounds_of,
     names_in_bounds,
     operators_in,
@@ -61,9 +57,13 @@ from .type_bounds import (
     types_of_processes,
     walk_types,
 )
-from .types import Int, MapT, OptionalT, RecordT, SeqT, SymbolT, Type
-from .value_flow import Value, ValueFlow
-from .walk import children, walk
+from ..ir.types import Int, MapT, OptionalT, RecordT, SeqT, SymbolT, Type
+from ..ir.value_flow import Value, ValueFlow
+from ..ir.walk import children, walk
+from .durations import TimeRole, classify_time_parameters
+from .kinds import find_parameter_kinds
+from .thresholds import Threshold, find_thresholds
+from .uses import IN_STEPS, ParameterUses, Use
 
 
 class ParameterRole(Enum):

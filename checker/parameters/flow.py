@@ -18,11 +18,11 @@ from collections.abc import Collection, Iterable, Iterator
 
 from ...models.language.parameters import dependent_parameters, source_parameters
 from .. import ir
+from ..ir.callgraph import reachable_functions
+from ..ir.type_bounds import bounds_of, names_in_bounds, own_nodes, walk_types
+from ..ir.value_flow import Value, ValueFlow
 from ..semantics.traversal import BreadthFirst
-from .callgraph import reachable_functions
-from .parameter_reads import ParameterReads
-from .type_bounds import bounds_of, names_in_bounds, own_nodes, walk_types
-from .value_flow import Value, ValueFlow
+from .reads import ParameterReads
 
 _COMPARING = (ir.Order, ir.Equal)
 _PASSING_ON = (ir.Arithmetic, ir.Absolute, ir.Widen, ir.Unwrap, ir.Conditional, ir.Call, ir.Return)

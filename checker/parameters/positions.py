@@ -16,9 +16,9 @@ from itertools import combinations
 from typing import NamedTuple
 
 from .. import ir
+from ..ir.quorums import processes_in
+from ..ir.value_flow import Value, ValueFlow
 from ..semantics.traversal import BreadthFirst
-from .quorums import processes_in
-from .value_flow import Value, ValueFlow
 
 Path = tuple[int, ...]
 """The indices that select a number from nested tuples. The term in a ballot `(term, rank)` is no position."""

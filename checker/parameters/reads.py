@@ -12,7 +12,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-from .expressions import (
+from ..ir.expressions import (
     Contains,
     Domain,
     Enumerate,
@@ -32,13 +32,13 @@ from .expressions import (
     ToSet,
     Zip,
 )
-from .fits import parts
-from .frozen import Node
-from .program import Program
-from .statements import For
-from .type_bounds import bounds_of, names_in_bounds, walk_types
-from .types import DictT, MapT, SymbolT, Type
-from .walk import children, walk
+from ..ir.fits import parts
+from ..ir.frozen import Node
+from ..ir.program import Program
+from ..ir.statements import For
+from ..ir.type_bounds import bounds_of, names_in_bounds, walk_types
+from ..ir.types import DictT, MapT, SymbolT, Type
+from ..ir.walk import children, walk
 
 _LISTING = (For, Generator, MapValues, MapPairs, ToSet, ToSeq, Sorted, Reversed, Enumerate, Zip)
 """The nodes that go through all keys of a map that is their operand."""

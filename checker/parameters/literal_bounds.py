@@ -9,10 +9,10 @@ from ...models.language import Bag, Byzantine, Fifo
 from ...models.language.arithmetic import names_in
 from ...models.language.domains import Bound
 from ...models.language.faults import Fault
-from .fits import parts
-from .program import Program
+from ..ir.fits import parts
+from ..ir.program import Program
+from ..ir.types import Int
 from .roles import symbol_classes
-from .types import Int
 
 
 class LiteralBound(NamedTuple):

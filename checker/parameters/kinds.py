@@ -25,9 +25,8 @@ from ...models.language.memo import once_per_check
 from ...models.language.origins import is_bundled_file
 from ...models.language.parameters import Derived, dependent_parameters, source_parameters
 from ...models.language.refinement import refinements_of
-from .budgets import find_budgets, list_assignments
-from .callgraph import fields_read, reachable_functions
-from .expressions import (
+from ..ir.callgraph import fields_read, reachable_functions
+from ..ir.expressions import (
     Arithmetic,
     ArithmeticOp,
     Call,
@@ -45,11 +44,10 @@ from .expressions import (
     SetOperation,
     Slice,
 )
-from .frozen import Node
-from .parameter_reads import ParameterReads, list_symbol_counts
-from .program import Program
-from .statements import Assert, Assign, Require, ToField
-from .type_bounds import (
+from ..ir.frozen import Node
+from ..ir.program import Program
+from ..ir.statements import Assert, Assign, Require, ToField
+from ..ir.type_bounds import (
     bounds_of,
     names_in_bounds,
     operators_in,
@@ -58,9 +56,11 @@ from .type_bounds import (
     state_types,
     walk_types,
 )
-from .types import MapT, SeqT, Type
-from .value_flow import Value, ValueFlow
-from .walk import walk
+from ..ir.types import MapT, SeqT, Type
+from ..ir.value_flow import Value, ValueFlow
+from ..ir.walk import walk
+from .budgets import find_budgets, list_assignments
+from .reads import ParameterReads, list_symbol_counts
 
 
 class ParameterKind(IntEnum):

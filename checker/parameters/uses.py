@@ -19,7 +19,7 @@ from ...models.language.arithmetic import names_in, rises_with
 from ...models.language.faults import forging_faults
 from ...models.language.limits import declared_limits
 from ...models.language.parameters import Derived
-from .expressions import (
+from ..ir.expressions import (
     Arithmetic,
     ArithmeticOp,
     Call,
@@ -40,13 +40,13 @@ from .expressions import (
     Quantifier,
     Widen,
 )
-from .features import heard_class
-from .fits import parts
-from .frozen import Node
-from .program import Program
-from .statements import Assert, Broadcast, For, If, Require, Return, Send
-from .types import Bound, DictT, Int, MapT, SeqT, SymbolT, Type
-from .walk import children, walk
+from ..ir.features import heard_class
+from ..ir.fits import parts
+from ..ir.frozen import Node
+from ..ir.program import Program
+from ..ir.statements import Assert, Broadcast, For, If, Require, Return, Send
+from ..ir.types import Bound, DictT, Int, MapT, SeqT, SymbolT, Type
+from ..ir.walk import children, walk
 
 
 class Use(Enum):

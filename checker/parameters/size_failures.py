@@ -13,9 +13,9 @@ from collections.abc import Callable, Iterable
 
 from ...models.language import Place
 from .. import ir
-from .callgraph import walk_reachable
-from .quorums import sizes_in
-from .value_flow import Value, ValueFlow
+from ..ir.callgraph import walk_reachable
+from ..ir.quorums import sizes_in
+from ..ir.value_flow import Value, ValueFlow
 
 _STATE = ir.Heard, ir.HeardWhere, ir.IsDown, ir.IsFaulty, ir.ReadField, ir.Sent, ir.UnderWay
 

@@ -1,0 +1,1 @@
+"""What each parameter of a model means, from its uses in the IR."""
