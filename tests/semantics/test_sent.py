@@ -241,7 +241,8 @@ def test_model_that_was_never_compiled_has_its_history(protocol):
 
 def test_history_does_not_depend_on_the_order_of_imports():
     program = (
-        "from quorate.checker.semantics import System; import sys; assert 'quorate.checker.frontend' not in sys.modules\n"
+        "from quorate.checker.semantics import System\n"
+        "import sys; assert 'quorate.checker.frontend' not in sys.modules\n"
         "from quorate.models.language.never import NeverInvariant\n"
         "from quorate.models.language.protocol import with_never\n"
         "from quorate.models.two_phase_sites import TwoPhaseSites as model\n"
