@@ -6,6 +6,7 @@ Each stage is a generator that passes on None while a live log has no new data.
 from __future__ import annotations
 
 import codecs
+import json
 import os
 import select
 import stat
@@ -123,7 +124,7 @@ def _decompress(chunks: Chunks) -> Chunks:
 
 def _decode(chunks: Chunks) -> Iterator[str | None]:
     head = yield from _read_magic(chunks)
-    encoding = "utf-16" if head.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE)) else "utf-8"
+    encoding = json.detect_encoding(head)
     decoder = IncrementalNewlineDecoder(codecs.getincrementaldecoder(encoding)(), translate=True)
     for chunk in chain([head], chunks):
         yield None if chunk is None else decoder.decode(chunk)

@@ -6,13 +6,14 @@ import contextlib
 import hashlib
 import os
 import stat
-import sys
 import time
 from collections.abc import Iterator
 from functools import cache as once
 from itertools import accumulate, islice
 from pathlib import Path
 from typing import NamedTuple
+
+import platformdirs
 
 from ...models.language import ModelError
 
@@ -139,15 +140,13 @@ def _is_abandoned(file: _File) -> bool:
 def _read_trusted(path: Path, size: int = -1) -> bytes | None:
     """Read a file, or its first `size` bytes, if only the current user can have written it."""
     try:
-        with open(os.open(path, os.O_RDONLY | getattr(os, "O_NOFOLLOW", 0) | getattr(os, "O_BINARY", 0)), "rb") as file:
+        with open(os.open(path, os.O_RDONLY | os.O_NOFOLLOW), "rb") as file:
             return file.read(size) if _is_own(os.fstat(file.fileno())) else None
     except OSError:
         return None
 
 
 def _is_own(status: os.stat_result) -> bool:
-    if sys.platform == "win32":
-        return True  # user folders are private on Windows
     others = stat.S_IWGRP | stat.S_IWOTH
     return stat.S_ISREG(status.st_mode) and status.st_uid == os.geteuid() and not status.st_mode & others
 
@@ -188,17 +187,10 @@ def default_folder() -> Path | None:
     """Return $QUORATE_CACHE_DIR or the platform's cache folder, or None if the cache is off."""
     if not is_caching_on_disk():
         return None
-    chosen = os.environ.get("QUORATE_CACHE_DIR")
-    if chosen:
-        return Path(chosen)
-    if sys.platform == "win32":
-        local = os.environ.get("LOCALAPPDATA")
-        return Path(local) / "quorate" if local else None
-    caches = "Library/Caches" if sys.platform == "darwin" else ".cache"
-    with contextlib.suppress(RuntimeError):  # no home directory
-        base = os.environ.get("XDG_CACHE_HOME") if sys.platform != "darwin" else None
-        return (Path(base) if base else Path.home() / caches) / "quorate"
-    return None
+    try:
+        return Path(os.environ.get("QUORATE_CACHE_DIR") or platformdirs.user_cache_dir("quorate"))
+    except RuntimeError:  # the user has no home directory
+        return None
 
 
 def default_limit() -> int:

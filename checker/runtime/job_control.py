@@ -8,7 +8,7 @@ import threading
 from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 
-from .resources import list_processes
+import psutil
 
 _workers: set[int] = set()
 os.register_at_fork(after_in_child=_workers.clear)
@@ -65,9 +65,12 @@ def _suspend(number: int, frame: object) -> None:
 
 def _child_groups(groups: set[int]) -> set[int]:
     """Return the process groups that members of `groups` have started."""
-    processes = list_processes()
-    members = {process.pid for process in processes if process.group in groups}
-    return {process.group for process in processes if process.parent in members} - {os.getpgrp()}
+    started = set()
+    for process in psutil.process_iter():
+        with suppress(psutil.Error, OSError):  # it has ended, or runs as another user
+            if process.ppid() and os.getpgid(process.ppid()) in groups:
+                started.add(os.getpgid(process.pid))
+    return started - {os.getpgrp()}
 
 
 def _signal_groups(groups: set[int], number: int) -> None:

@@ -24,7 +24,7 @@ ENGINES = (
 OTHERS = ("quorate.models.mutants", "quorate.checker.semantics", "quorate.traces")
 
 FORBIDDEN = {
-    "--help": (*THIRD_PARTY, *ENGINES, *OTHERS, "quorate.models"),
+    "--help": (*THIRD_PARTY, "platformdirs", "psutil", *ENGINES, *OTHERS, "quorate.models"),
     "list": (*THIRD_PARTY, *ENGINES, *OTHERS),
     "check die-hard --engine reference": (
         *THIRD_PARTY,

@@ -6,9 +6,8 @@ import signal
 import subprocess
 import sys
 
+import psutil
 import pytest
-
-from quorate.checker.runtime.resources import list_processes
 
 from ..tiers import thin
 
@@ -137,7 +136,7 @@ def test_a_save_cancels_a_check_and_ctrl_c_leaves_no_process(start, tmp_path):
     second = int(watch.read_until("loading").split()[-1])
     watch.process.send_signal(signal.SIGINT)
     assert watch.process.wait() == 130
-    assert {first, second}.isdisjoint(process.pid for process in list_processes())
+    assert {first, second}.isdisjoint(psutil.pids())
 
 
 def test_the_first_result_comes_before_the_verdict_and_is_no_pass(start, tmp_path):

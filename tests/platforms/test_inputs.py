@@ -65,7 +65,6 @@ HUGE = {
     "header": "[" + '"=".' * 200_000 + "a]",
     "decimal": "time = " + "9" * 5000,
     "hexadecimal": "time = 0x" + "f" * 5000,
-    "file": "#" * 2**20,
 }
 
 
@@ -73,13 +72,6 @@ HUGE = {
 def test_huge_configurations(quorate, kind):
     Path("quorate.toml").write_text(CONFIG + HUGE[kind])
     assert_limit(quorate("config"))
-
-
-@pytest.mark.parametrize("quote", ['"', "'", '"""\n', "'''\n"])
-def test_dots_in_strings_and_comments_are_not_nesting(quorate, quote):
-    dots = "a." * 100
-    Path("pyproject.toml").write_text(f"# {dots}\nx = {quote}{dots}{quote}\n" + CONFIG.replace("[[", "[[tool.quorate."))
-    assert quorate("config").exit_code == 0
 
 
 @pytest.mark.parametrize("depth", [MAX_NESTING - 5, MAX_NESTING, 900])

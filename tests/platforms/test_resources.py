@@ -2,9 +2,9 @@
 
 import os
 import platform
-import shutil
 import subprocess
 import sys
+from types import SimpleNamespace
 
 import pytest
 
@@ -20,7 +20,6 @@ def container(tmp_path, monkeypatch):
     def create(version, files, path="/pod/job", root="/"):
         kind = "cgroup2 cgroup2 rw" if version == 2 else "cgroup cgroup rw,cpu,memory"
         tree = {
-            "meminfo": "MemTotal: 9000 kB\nMemAvailable:    1000 kB",
             "self/cgroup": f"0::{path}" if version == 2 else f"5:cpuset:/other\n4:cpu,memory:{path}\n0::/",
             "self/mountinfo": f"30 20 0:26 {root} {tmp_path}/c\\040groups rw shared:4 - {kind}",
             **{f"c groups/{name}": text for name, text in files.items()},
@@ -30,7 +29,8 @@ def container(tmp_path, monkeypatch):
             (tmp_path / name).write_text(f"{text}\n")
 
     monkeypatch.setattr(resources, "PROC", tmp_path)
-    monkeypatch.setattr(os, "sched_getaffinity", lambda _: range(8), raising=False)
+    monkeypatch.setattr(os, "process_cpu_count", lambda: 8)
+    monkeypatch.setattr(resources.psutil, "virtual_memory", lambda: SimpleNamespace(available=HOST))
     return create
 
 
@@ -43,6 +43,7 @@ def container(tmp_path, monkeypatch):
         (2, {"pod/job/memory.max": 1000, "pod/memory.max": 2000, "pod/memory.current": 1500}, 500),
         (2, {"memory.max": "max", "memory.high": 600}, 600),
         (2, {"memory.max": 1000, "memory.current": 900, "memory.stat": "active_file 10\ninactive_file 800"}, 910),
+        (2, {"memory.max": 1000, "memory.current": 990, "memory.stat": "slab_reclaimable 900"}, 910),
         (1, {"memory.limit_in_bytes": 2**63 - 4096}, HOST),
         (1, {"pod/memory.limit_in_bytes": 1000, "pod/memory.usage_in_bytes": 300}, 700),
         (1, {"memory.usage_in_bytes": 300, "memory.stat": "hierarchical_memory_limit 800\ntotal_active_file 50"}, 550),
@@ -74,31 +75,6 @@ def test_limits_are_found_when_only_a_subtree_is_mounted(container):
     assert resources.available_memory() == 800
 
 
-VM_STAT = """Mach Virtual Memory Statistics: (page size of 16384 bytes)
-Pages free:                               10.
-Pages active:                           5000.
-Pages inactive:                           85.
-Pages speculative:                         5.
-Pages wired down:                        700.
-Pages purgeable:                          30.
-"""
-
-
-def test_macos_counts_free_and_reclaimable_pages(container, tmp_path, monkeypatch):
-    (tmp_path / "vm_stat").write_text(f"#!/bin/sh\necho '{VM_STAT}'\n")
-    (tmp_path / "vm_stat").chmod(0o755)
-    monkeypatch.setenv("PATH", str(tmp_path))
-    assert resources.available_memory() == int(0.8 * 100 * 16384)
-
-
-def test_memory_and_processes_are_read_without_proc(container, monkeypatch):
-    if not shutil.which("ps"):
-        give_up("ps is not installed: run .ci/tools")
-    monkeypatch.setattr(resources, "peak_memory", lambda: 2**50)
-    assert 2**20 < resources.memory_used() < 2**40
-    assert (os.getpid(), os.getppid(), os.getpgrp()) in resources.list_processes()
-
-
 @pytest.mark.parametrize(
     ("limit", "workers", "share"),
     [
@@ -116,10 +92,9 @@ def test_memory_is_divided_among_as_many_workers_as_it_suffices_for(monkeypatch,
     assert resources.divide_memory(limit and limit << 20, workers, at_least=2) == (share[0], share[1] << 20)
 
 
-def test_a_system_without_proc_or_vm_stat_uses_the_whole_machine(container, monkeypatch):
-    monkeypatch.setenv("PATH", "")
+def test_a_system_without_cgroups_uses_the_whole_machine(container):
     assert resources.available_cpus() == 8
-    assert resources.available_memory() > HOST
+    assert resources.available_memory() == int(0.8 * HOST)
 
 
 FREED_BLOCKS = """

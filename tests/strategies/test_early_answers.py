@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import os
 import re
 import subprocess
 import sys
@@ -10,6 +9,7 @@ import time
 from dataclasses import replace
 from typing import Annotated
 
+import psutil
 import pytest
 
 from quorate.checker import check, check_for
@@ -232,6 +232,5 @@ def test_the_memory_includes_the_children(monkeypatch):
     program = "import sys; held = b'x' * 2**26; print(flush=True); sys.stdin.read()"
     with subprocess.Popen([sys.executable, "-c", program], stdin=subprocess.PIPE, stdout=subprocess.PIPE) as child:
         child.stdout.readline()
-        processes = [process for process in resources.list_processes() if process.pid in (os.getpid(), child.pid)]
-        monkeypatch.setattr(resources, "list_processes", lambda: processes)
+        monkeypatch.setattr(psutil.Process, "children", lambda *_, **__: [psutil.Process(child.pid)])
         assert 2**26 < resources.memory_with_descendants() - resources.memory_used() < 2**27

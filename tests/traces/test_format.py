@@ -197,7 +197,7 @@ def test_non_trace_input_is_rejected(text: str, problem: str) -> None:
 
 def test_error_names_the_file(tmp_path: Path) -> None:
     path = tmp_path / "broken.json"
-    path.write_bytes(b"\xff\xfe")
+    path.write_bytes(b"\xff{}")
     with pytest.raises(TraceError) as caught:
         read(path, System(TwoLeaders()))
     assert str(caught.value) == f"error[bad-trace]: {path}: invalid UTF-8: byte 0 is 0xff"

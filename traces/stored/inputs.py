@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-import codecs
+import json
 from collections.abc import Iterator
 from typing import Any
 
@@ -10,9 +10,8 @@ MAX_NESTING = 64
 
 
 def decode_text(content: bytes) -> str:
-    """Decode UTF-8, or UTF-16 with a byte order mark, as PowerShell writes it. Raise `UnicodeDecodeError`."""
-    is_utf16 = len(content) > 2 and content.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE))
-    return content.decode("utf-16" if is_utf16 else "utf-8").removeprefix("\ufeff")
+    """Decode UTF-8, or UTF-16 as PowerShell writes it. Raise `UnicodeDecodeError`."""
+    return content.decode(json.detect_encoding(content))
 
 
 def walk(data: Any) -> Iterator[Any]:

@@ -12,8 +12,6 @@ from ....models.language import ModelError, Place
 from ....models.language.characters import add_invisible
 from ....traces.stored.inputs import MAX_NESTING, decode_text, walk
 
-MAX_BYTES = 2**20
-
 CHECKS_KEY = "check"
 
 ROOT_TABLE = -1
@@ -49,13 +47,7 @@ class TomlDocument:
 
 def _read_text(file: Path) -> str:
     try:
-        with file.open("rb") as stream:
-            content = stream.read(MAX_BYTES + 1)
-        if len(content) > MAX_BYTES:
-            raise ModelError(
-                "input-limit", f"{file} is larger than {MAX_BYTES // 2**20} MiB, the limit for a configuration"
-            )
-        return re.sub(r"\r\n?", "\n", decode_text(content))
+        return re.sub(r"\r\n?", "\n", decode_text(file.read_bytes()))
     except OSError as error:
         raise ModelError("no-configuration", f"cannot read {file}", because=f"{error.strerror}".lower()) from error
     except UnicodeDecodeError as error:
@@ -64,8 +56,6 @@ def _read_text(file: Path) -> str:
 
 def _parse(file: Path, text: str) -> dict[str, Any]:
     try:
-        if _has_deep_key(text):
-            raise RecursionError
         table = tomllib.loads(text)
         for value in walk(table):
             if isinstance(value, int):
@@ -74,22 +64,13 @@ def _parse(file: Path, text: str) -> dict[str, Any]:
     except RecursionError as error:
         raise ModelError("input-limit", f"{file} is nested deeper than the limit of {MAX_NESTING} levels") from error
     except tomllib.TOMLDecodeError as error:
-        what, _, where = str(error).partition(" (at ")
-        match = re.match(r"line (\d+), column (\d+)", where)
-        place = Place(str(file), *map(int, match.groups())) if match else Place(str(file), max(1, text.count("\n")))
-        problem = add_invisible(what[:1].lower() + what[1:], text.split("\n")[place.line - 1], place.column)
+        place = Place(str(file), error.lineno, error.colno)
+        if error.pos >= len(text):
+            place = Place(str(file), max(1, text.count("\n")))  # the file ends too early
+        problem = add_invisible(error.msg[:1].lower() + error.msg[1:], text.split("\n")[place.line - 1], place.column)
         raise ModelError("no-toml", problem, place=place) from error
     except ValueError as error:
         raise ModelError("input-limit", f"{file} has an integer with too many digits") from error
-
-
-def _has_deep_key(text: str) -> bool:
-    """Detect an over-long dotted key before tomllib spends quadratic time on it."""
-    strings_and_comments = (
-        r'''"""(?:\\[\s\S]|[^\\])*?(?:"{3,5}|\Z)|'{3}[\s\S]*?'{3,5}|"(?:\\.|[^"\n])*+"?|'[^'\n]*'|#.*'''
-    )
-    bare = re.sub(strings_and_comments, "", text + "\n")
-    return any(part.count(".") > MAX_NESTING for part in re.split(r"[\n,=]", bare))
 
 
 def _locate_keys(lines: Sequence[str], section: tuple[str, ...]) -> Iterator[tuple[tuple[int, str], int]]:

@@ -11,7 +11,7 @@ from contextlib import suppress
 from pathlib import Path
 from typing import NamedTuple
 
-from quorate.checker.runtime.resources import list_processes
+import psutil
 
 from ..differential import MismatchError
 from ..verdicts.command import HANG_SECONDS
@@ -62,7 +62,7 @@ def run(check, command=THIS_BUILD):
 
 def _pause(process, seconds):
     """Stop a check and its workers as soon as it has any, as a busy machine might."""
-    while process.poll() is None and not any(each.parent == process.pid for each in list_processes()):
+    while process.poll() is None and not psutil.Process(process.pid).children():
         time.sleep(0.001)
     with suppress(ProcessLookupError):
         os.killpg(process.pid, signal.SIGSTOP)
