@@ -4,8 +4,6 @@ A protocol that offers the interface (methods and fields of those names) lists t
 `step_invariants`; no base class is needed. The interface of a property stands in the module of the property.
 """
 
-from ..models.language.star_imports import protect as _protect
-from ._deprecated import votes_safe as votes_safe
 from .clients import (
     ClientOf,
     RecordedClient,
@@ -239,34 +237,3 @@ __all__ = [
     "vote_once",
     "votes_keep_promises",
 ]
-
-_LATER_NAMES = (
-    "ClientHistory",
-    "ClientOf",
-    "RecordedClient",
-    "acknowledged_votes_cast",
-    "committed_by_own_entry",
-    "committed_by_quorum",
-    "confirmed_is_held",
-    "elected_by_quorum",
-    "election_restriction",
-    "epoch_begun_by_leader",
-    "epoch_begun_with_history",
-    "lease_excludes_others",
-    "linearizable",
-    "log_recency_honest",
-    "monotonic_reads",
-    "promise_monotonic",
-    "promises_kept",
-    "proposals_safe",
-    "read_confirmed",
-    "read_covers_predecessors",
-    "read_your_writes",
-    "sequentially_consistent",
-    "serializable",
-    "slot_votes_kept",
-    "strictly_linearizable",
-)
-"""The names that a model may have defined for itself before this package had them."""
-
-_protect(globals(), _LATER_NAMES)

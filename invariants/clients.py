@@ -11,7 +11,6 @@ from functools import cache
 from typing import TYPE_CHECKING, Annotated, Any, ClassVar, Literal
 
 from ..models.language import ModelError, Place, Process, Range, ghost
-from ..models.language.aliases import gives_way, keep_inherited
 
 Kind = Literal["read", "write"]
 Ending = Literal["answered", "failed", "timed out"]
@@ -33,16 +32,10 @@ class Recorded(Process):
     _recorded_is_pending: bool = ghost(False)
     _recorded_ending: Ending = ghost("answered")
 
-    def __init_subclass__(cls) -> None:
-        keep_inherited(cls, Recorded)
-        super().__init_subclass__()
-
-    @gives_way
     def fail(self) -> None:
         """Record that the latest operation has had no effect, and never will: it was refused or aborted."""
         self._recorded_end("failed")
 
-    @gives_way
     def time_out(self) -> None:
         """Record that the client has given up on its latest operation, and does not know whether it took effect.
 

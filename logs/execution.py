@@ -59,7 +59,7 @@ class ProcessExecutor:
 
         Raises:
             Disabled: The guard is false.
-            Stray: A value is outside its domain.
+            OutOfDomainError: A value is outside its domain.
             Exception: Any error in the model's code.
         """
         if call.interrupts is not None:

@@ -20,16 +20,11 @@ from .steps import Cut, Interruption, Kind, Outcome, Step, StepFailed, Tried
 from .system import System
 from .views import View
 
-# Deprecated names
-Judge = PropertyEvaluator
-Stray = OutOfDomainError
-
 __all__ = [
     "Cut",
     "Domain",
     "Envelope",
     "Interruption",
-    "Judge",
     "Kind",
     "OutOfDomainError",
     "Outcome",
@@ -39,7 +34,6 @@ __all__ = [
     "State",
     "Step",
     "StepFailed",
-    "Stray",
     "System",
     "Tried",
     "View",

@@ -65,9 +65,6 @@ class System(Instance):
         self.forgeries = Forgeries(self.shape, self.moves, self._envelopes)
         self._interruptions = interruptions(self.shape, self._running, self.moves, self._envelopes)
 
-    carrier = property(lambda self: self.network_semantics, doc="Deprecated name of `network_semantics`.")
-    breakages = property(lambda self: self.fault_semantics, doc="Deprecated name of `fault_semantics`.")
-
     @cached_property
     def protocol_steps(self) -> list[Step]:
         """The steps of the protocol's actions in any state. Raises: `ModelError` if drawn arguments are too many."""

@@ -21,7 +21,6 @@ mechanisms, so that engines need no special case:
 - A message subclass is another copy of the handler.
 """
 
-from . import star_imports
 from .decorators import (
     action,
     assume,
@@ -163,22 +162,3 @@ __all__ = [
     "volatile",
     "with_lemmas",
 ]
-
-_LATER_NAMES = (
-    "Byzantine",
-    "Clocks",
-    "Member",
-    "RestoredDisk",
-    "Timer",
-    "design_limit",
-    "has_lost_writes",
-    "heard",
-    "is_faulty",
-    "outlasts",
-    "refines",
-    "search_bound",
-    "sync",
-)
-"""The names that a model may have defined for itself before the language had them, or that suit a process."""
-
-star_imports.protect(globals(), _LATER_NAMES)

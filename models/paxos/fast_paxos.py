@@ -13,7 +13,6 @@ from __future__ import annotations
 from typing import Any
 
 from ...invariants import agreement, decision_stable, decisions_agree, epoch_monotonic, learned_is_chosen, validity
-from ...invariants._deprecated import votes_safe
 from ...invariants.decisions import casts_once, promises_kept, proposals_safe, votes_keep_promises
 from ...invariants.quorums import fast_quorums_intersect, quorums_intersect
 from ..language import (
@@ -37,6 +36,7 @@ from ..language import (
     require,
     volatile,
 )
+from ._votes import votes_safe
 from .paxos import (
     Acceptor,
     Agent,

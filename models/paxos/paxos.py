@@ -18,7 +18,6 @@ from ...invariants import (
     one_value_per_ballot,
     validity,
 )
-from ...invariants._deprecated import votes_safe
 from ...invariants.decisions import promises_kept, proposals_safe, votes_keep_promises
 from ...invariants.quorums import quorums_intersect
 from ..language import (
@@ -57,6 +56,7 @@ from ..language import (
     search_bound,
     volatile,
 )
+from ._votes import votes_safe
 
 Ballot = Annotated[int, Range(0, "ballots - 1")]
 """A ballot number, starting at 0. The paper calls it a proposal number."""

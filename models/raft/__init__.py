@@ -1,6 +1,6 @@
 """Raft as in figure 2 of the paper, with each extension as a subclass or mixin."""
 
-from . import _deprecated, _proof  # noqa: F401  # they register old names and lemmas
+from . import _proof  # noqa: F401  # it registers the lemmas
 from ._configurations import Configuration, Configurations, Members
 from ._messages import AppendEntries, AppendReply, Entry, Index, Log, Next, RequestVote, Term, Value, Vote
 from ._successors import RequestVoteNow, SuccessorServer

@@ -10,7 +10,6 @@ def work(tmp_path, monkeypatch):
     """A working directory with a copy of the input files."""
     shutil.copytree(HERE / "inputs", tmp_path, dirs_exist_ok=True)
     monkeypatch.chdir(tmp_path)
-    monkeypatch.delenv("QUORATE_TRUST_CHECKPOINT", raising=False)
     return tmp_path
 
 

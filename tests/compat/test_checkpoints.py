@@ -10,7 +10,7 @@ import pytest
 from quorate.checker.engines.distributed import manifest
 from quorate.checker.strategies.checkpoints import identity as checkpoint_identity
 from quorate.checker.strategies.checkpoints import sharded
-from quorate.checker.strategies.checkpoints.upgrade import LAYOUT_WARNING, MIGRATION_WARNING
+from quorate.checker.strategies.checkpoints.upgrade import LAYOUT_WARNING
 
 from .record import CHECKPOINTS, DEPTH, HERE, run
 
@@ -43,13 +43,24 @@ def assert_refused(name, options=""):
     assert contents() == before
 
 
+def assert_not_trusted(name):
+    before = stored_files(Path("saved"))
+    result = resume(name, "--max-depth 2")
+    assert result["resumed_depth"] is None
+    assert any("another release" in each for each in result["warnings"])
+    assert before.items() <= stored_files(Path("saved")).items()
+
+
+def is_computed_again(release, name):
+    return release == FORMAT_1
+
+
 @pytest.mark.parametrize(("release", "name"), STORED)
 def test_a_stored_checkpoint_resumes(release, name, work):
     expected = restore(release, name)
     result = resume(name)
     assert expected.items() <= result.items()
-    assert (MIGRATION_WARNING in result["warnings"]) == (release == FORMAT_1 and name == "lock")
-    assert any("another release" in each for each in result["warnings"]) == (release == FORMAT_1 and name != "lock")
+    assert any("another release" in each for each in result["warnings"]) == is_computed_again(release, name)
     assert manifest.read(manifest.list_manifests(Path("saved"))[-1]).schema == manifest.SCHEMA
 
 
@@ -63,13 +74,6 @@ def test_an_interrupted_migration_continues(work):
     assert not old_states.exists()
     again = resume("lock")
     assert (again["distinct_states"], again["resumed_depth"]) == (expected["distinct_states"], expected["depth"])
-
-
-def test_verification_can_be_skipped(work, monkeypatch):
-    monkeypatch.setenv("QUORATE_TRUST_CHECKPOINT", "1")
-    expected = restore(FORMAT_1, "lock")
-    assert resume("lock", "--max-depth 2")["resumed_depth"] == DEPTH
-    assert expected.items() <= resume("lock").items()
 
 
 def test_names_and_comments_do_not_matter(edit):
@@ -92,16 +96,16 @@ def test_names_and_comments_do_not_matter(edit):
     ],
     ids=["helper", "property", "storage", "network", "enum"],
 )
-def test_a_changed_model_is_refused(release, old, new, edit):
+def test_a_changed_model_uses_no_stored_state(release, old, new, edit):
     restore(release, "lock")
     edit("lock.py", old, new)
-    assert_refused("lock")
+    assert_not_trusted("lock")
 
 
-def test_a_changed_message_domain_with_the_same_layout_is_refused(edit):
+def test_a_changed_message_domain_with_the_same_layout_uses_no_stored_state(edit):
     restore(FORMAT_2, "lock")
     edit("lock.py", "Range(0, 2)", "Range(1, 3)")
-    assert_refused("lock")
+    assert_not_trusted("lock")
 
 
 @pytest.mark.parametrize("release", [FORMAT_1, "ac185b8"])
@@ -126,12 +130,14 @@ def test_format_1_with_other_options_is_refused(options, work):
 
 
 def test_another_encoding_is_computed_again(work, monkeypatch):
-    expected = restore(FORMAT_2, "lock")
+    assert run(f"{CHECKPOINTS['lock']} --checkpoint saved --max-depth {DEPTH}").exit_code == 3
+    expected = json.loads(run(f"{CHECKPOINTS['lock']} --checkpoint fresh --format json").stdout)
     before = stored_files(Path("saved"))
     monkeypatch.setattr(checkpoint_identity, "ENCODING_VERSION", -1)
     assert LAYOUT_WARNING in resume("lock", "--max-depth 2")["warnings"]
     assert before.items() <= stored_files(Path("saved")).items()
-    assert (expected | {"resumed_depth": 2}).items() <= resume("lock").items()
+    result = resume("lock")
+    assert (result["distinct_states"], result["resumed_depth"]) == (expected["distinct_states"], 2)
 
 
 @pytest.mark.parametrize("name", ["parcels", "raft-any"])

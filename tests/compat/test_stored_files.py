@@ -55,7 +55,7 @@ def test_a_stored_trace_is_updated_after_a_rename(file, work):
     assert run(f"replay old.json {option_for(recorded)}").exit_code == 1
 
 
-def test_a_trace_with_deprecated_field_names_is_read():
+def test_a_trace_with_the_field_names_of_the_first_release_is_read():
     file = RELEASES / "626a677/trace-renamed-field.json"
     assert '"heard"' in file.read_text()
     trace = read(file, System(MUTANTS["raft-steps-down-with-free-vote"].instance()))

@@ -182,14 +182,8 @@ def test_a_history_with_nothing_to_compare_has_a_warning(edits, warning, tmp_pat
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize(
-    "edits",
-    [
-        ("    is_gone: bool", "    time_out: bool", "self.is_gone", "self.time_out"),
-        ("    @action\n    def begin", "    def fail(self) -> None:\n        pass\n\n    @action\n    def begin"),
-    ],
-)
-def test_a_client_keeps_its_own_fail_or_time_out(edits, tmp_path):
+def test_a_client_can_have_its_own_method_fail(tmp_path):
+    edits = "    @action\n    def begin", "    def fail(self) -> None:\n        pass\n\n    @action\n    def begin"
     assert check_store((*AS_REGISTER, *edits), tmp_path).verdict is Verdict.HOLDS
 
 

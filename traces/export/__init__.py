@@ -46,19 +46,6 @@ EXPORTERS: dict[str, Callable[[TraceData], str]] = {
 }
 """Exporters by format name. Only `json` can be read back and replayed."""
 
-# Deprecated names
-dot = export_dot
-events_graphml = export_events_graphml
-graphml = export_graphml
-history_edn = export_history_edn
-history_json = export_history_json
-html = export_html
-itf = export_itf
-mermaid = export_mermaid
-script = export_script
-svg = export_svg
-text = export_text
-
 __all__ = [
     "EXPORTERS",
     "export_dot",

@@ -29,14 +29,6 @@ class Replay(str, Enum):  # noqa: UP042 (StrEnum would change str())
     STALE = "stale"
     INCONCLUSIVE = "inconclusive"
 
-    # Deprecated names. `Replayed.reason` tells the two cases apart: it is empty if every step was possible.
-    NOT_POSSIBLE = FIXED
-    NOT_A_VIOLATION = FIXED
-
-    @classmethod
-    def _missing_(cls, value: object) -> Replay | None:
-        return cls.FIXED if value in ("no longer possible", "no longer a violation") else None
-
 
 @dataclass(frozen=True)
 class Replayed:

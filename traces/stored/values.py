@@ -30,7 +30,6 @@ from ...checker.semantics.domains import (
 )
 from ...checker.semantics.opaque import HistoryDomain, OpaqueDomain
 from ...models.language import Map
-from ...models.language.aliases import field_name
 from ...models.language.external import Opaque
 from ...models.language.timers import RunningTimer
 from ..errors import Json, TraceError, as_array, as_object, join_pointer, make_mismatch_error
@@ -220,13 +219,27 @@ def _is_recorded(field: NamedDomain) -> bool:
     return type(field.domain) is not HistoryDomain
 
 
+_FIRST_NAMES = {
+    "quorate.models.raft.check_quorum.CheckQuorumServer": ("heard", "hears_leader"),
+    "quorate.models.raft.lease.LeaseServer": ("heard", "leaders_heard"),
+    "quorate.models.raft.reads.Confirm": ("number", "context"),
+    "quorate.models.raft.reads.Confirmed": ("number", "context"),
+}
+"""For a bundled class, the name of a field in the traces of the first release, and its name now."""
+
+
+def _with_current_names(members: dict[str, Json], owner: type) -> dict[str, Json]:
+    for base in owner.__mro__:
+        old, new = _FIRST_NAMES.get(f"{base.__module__}.{base.__qualname__}", ("", ""))
+        if old and new not in members:
+            members = {new if name == old else name: value for name, value in members.items()}
+    return members
+
+
 def decode_fields(fields: Iterable[NamedDomain], data: Json, at: str, owner: type = object) -> tuple[Any, ...]:
-    """Decode exactly these fields, which may have the deprecated names that `owner` knows. Raises `TraceError`."""
+    """Decode exactly these fields of the class `owner`. Raises `TraceError`."""
     fields = tuple(fields)
-    members = as_object(data, at)
-    for name in members.keys() - {f.name for f in fields}:
-        if (current := field_name(owner, name)) not in members:
-            members = {current if key == name else key: value for key, value in members.items()}
+    members = _with_current_names(as_object(data, at), owner)
     require_names([f.name for f in fields if _is_recorded(f)], members, at)
     return tuple(
         decode(f.domain, members[f.name], join_pointer(at, f.name)) if _is_recorded(f) else None for f in fields

@@ -8,7 +8,7 @@ import secrets
 import socket
 import time
 from collections.abc import Callable, Iterator, Mapping
-from contextlib import ExitStack, closing, contextmanager, suppress
+from contextlib import ExitStack, contextmanager, suppress
 from dataclasses import replace
 from pathlib import Path
 from typing import NamedTuple
@@ -17,12 +17,11 @@ from ....models.language import ModelError
 from ...codegen.layout.room import ALL_DENSE
 from ...codegen.layout.slots import SlotOverflow
 from ..native.base.fallbacks import NeedsRoom
-from . import journal, manifest
+from . import manifest
 from .files import sync_folder, translate_io_errors
 from .history import SearchHistory
 from .manifest import Manifest
 from .ownership import LOCK, MIGRATION, RESERVE, RESERVED_BYTES, list_journals, list_own_manifests, require_own_files
-from .rows import Rows
 
 INTERVAL_SECONDS = 5.0
 """Minimum time between checkpoints. Each costs only one manifest write."""
@@ -96,7 +95,7 @@ class Checkpoints:
         manifest.require_same(self.folder, identity, self._identity)
         self.bounded, self.depth = stored.bounded, stored.ledger.depth
         migration = self._find_migration(stored)
-        if trusted and (migration is None or stored.schema == manifest.SCHEMA_1):
+        if trusted and migration is None:
             self._stored = stored
             return
         self.unverified, self._stored = stored, migration
@@ -124,13 +123,13 @@ class Checkpoints:
         """The folder for the unverified checkpoint, if that need not have the levels of this search."""
         return self.archive if self.unverified is self.recomputed else None
 
-    def begin(self, fresh: SearchHistory, initial: Rows) -> SearchHistory:
+    def begin(self, fresh: SearchHistory) -> SearchHistory:
         """Return the history to continue from: the stored one for the first search, otherwise `fresh`.
 
         Raises: `SlotOverflow` if the stored search had more message slots, and `NeedsRoom` if its collections had other
         ones; `ModelError`; `ResourceExhausted`.
         """
-        ledger = self._take_stored(self._stored, fresh, initial) if self._stored else fresh
+        ledger = self._take_stored(self._stored, fresh) if self._stored else fresh
         if self.unverified and not self._pending_archive and bool(self.unverified.bounded) != bool(self.bounded):
             self.unverified = None  # This search replaces one that turned out to need a bound on messages.
         self.tidy(ledger)
@@ -138,20 +137,17 @@ class Checkpoints:
         self.depth = ledger.depth
         return ledger
 
-    def _take_stored(self, stored: Manifest, fresh: SearchHistory, initial: Rows) -> SearchHistory:
+    def _take_stored(self, stored: Manifest, fresh: SearchHistory) -> SearchHistory:
         """Return the stored history if this code can read it, and otherwise `fresh`."""
         ledger = stored.ledger
         if ledger.slots > fresh.slots:
             raise SlotOverflow(fresh.slots)
-        if self._asked_room is None and (fresh.room != ledger.room or stored.schema == manifest.SCHEMA_1):
-            # Before 0.8.0 all collections were dense, so a history without room asks for that. Format 1 always does,
-            # since its initial states would not show that a value is now packed.
+        if self._asked_room is None and fresh.room != ledger.room:
+            # Before 0.8.0 all collections were dense, so a history without room asks for that.
             self._asked_room = ledger.room or {ALL_DENSE: 1}
             raise NeedsRoom(self._asked_room)
         self._stored = None
-        is_same = (
-            self._starts_with(ledger, initial) if stored.schema == manifest.SCHEMA_1 else ledger.code == fresh.code
-        )
+        is_same = ledger.code == fresh.code
         if is_same and ledger.slots == fresh.slots:
             return replace(fresh, levels=ledger.levels, shards_before=ledger.shards_before)
         if ledger.layout == fresh.layout and not is_same and not self._may_be_outdated:
@@ -161,15 +157,6 @@ class Checkpoints:
         if self._asked_room and not ledger.room:  # Dense collections were only for reading it.
             raise NeedsRoom({})
         return fresh
-
-    def _starts_with(self, ledger: SearchHistory, initial: Rows) -> bool:
-        """Return whether a history has these initial states. Format 1 has nothing else to identify its layout."""
-        reader = journal.Journal(self.folder, initial.shape[1], durable=False)
-        segments = [segment for level in ledger.levels[:1] for segment in level.segments]
-        with closing(reader.file), suppress(ModelError):  # States of another width look damaged.
-            first = {row.tobytes() for segment in segments for rows in reader.states(segment) for row in rows}
-            return first == {row.tobytes() for row in initial}
-        return False
 
     def _reserve(self) -> None:
         with translate_io_errors(self.folder):

@@ -105,7 +105,7 @@ class _Driver:
         layout = self.store.checkpoints.layout if self.store.checkpoints else ""
         code = digest([layout, sorted(set(self._initial.fingerprints))])
         fresh = SearchHistory(code, self.model.slots, room=self.model.room, layout=layout)
-        self.store.begin(self.model, fresh, self._initial.states)
+        self.store.begin(self.model, fresh)
         for finding in self.oracle.findings_after(None):
             self.oracle.findings.report(finding, tuple)
 

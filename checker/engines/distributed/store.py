@@ -20,7 +20,6 @@ from .group import ShardGroup, ShardGroupFactory
 from .history import SearchHistory
 from .messages import ResourceExhausted, ShardConfig
 from .oracle import ReferenceOracle
-from .rows import Rows
 from .shard import Shard
 
 
@@ -44,12 +43,12 @@ class LevelStore:
         self._model: NativeModel | None = None  # the one whose layout the levels have
         self._fresh = self.ledger
 
-    def begin(self, model: NativeModel, fresh: SearchHistory, initial: Rows) -> None:
+    def begin(self, model: NativeModel, fresh: SearchHistory) -> None:
         """Prepare for the code of `model`, whose empty history is `fresh`. Raises: as `Checkpoints.begin`."""
         self._fresh = fresh
         if self._model is not None:
             return
-        self.ledger = self.checkpoints.begin(fresh, initial) if self.checkpoints else fresh
+        self.ledger = self.checkpoints.begin(fresh) if self.checkpoints else fresh
         self._model = model
         self.resumed = self.ledger.depth
         self.statistics.started = time.monotonic()

@@ -13,7 +13,6 @@ from types import FunctionType
 from typing import Any
 
 from ....models.language import Cluster, ModelError, Process, Protocol, Symbol
-from ....models.language.aliases import is_giving_way
 from ....models.language.decorators import MethodRole, methods_with_role
 from ....models.language.fields import FieldDeclaration, ParameterDescriptor
 from ....models.language.hints import annotated_names, own_attributes, type_hints
@@ -207,7 +206,7 @@ class DeclarationCollector:
             bases = [base for base in lineage if name in vars(base)]
             for above, below in pairwise(bases):
                 kind, hidden = type(vars(above)[name]), type(vars(below)[name])
-                if hidden in (FunctionType, property) and kind is not hidden and not is_giving_way(vars(below)[name]):
+                if hidden in (FunctionType, property) and kind is not hidden:
                     details = {"owner": above.__name__, "name": name, "base": below.__name__, "actual": kind.__name__}
                     self._report("hidden-method", above, name, **details)
 
@@ -269,18 +268,14 @@ _LANGUAGE = Process.__module__.rpartition(".")[0]
 
 
 def _is_generated(cls: type, name: str) -> bool:
-    """Return whether a special method comes from the standard library or a field alias instead of the user."""
+    """Return whether a special method comes from the standard library instead of the user."""
     value = vars(cls)[name]
     value = getattr(value, "__func__", value)
     if value is None:
         return name == "__hash__" and "__eq__" in vars(cls)
     code = getattr(value, "__code__", None)
     home = getattr(value, "__globals__", {}).get("__name__", "")
-    if (
-        home in ("enum", "typing")
-        or home.startswith("namedtuple_")
-        or (name == "__init__" and home.startswith(_LANGUAGE))
-    ):
+    if home in ("enum", "typing") or home.startswith("namedtuple_"):
         return True
     return dataclasses.is_dataclass(cls) and code is not None and (code.co_filename, code.co_name) == ("<string>", name)
 

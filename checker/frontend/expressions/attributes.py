@@ -9,7 +9,6 @@ from enum import Enum
 from types import FunctionType
 
 from ....models.language import ModelError, Process, Protocol
-from ....models.language.aliases import field_name
 from ....models.language.errors import place_of
 from ....models.language.fields import FieldDeclaration
 from ....models.language.hints import type_hints
@@ -87,7 +86,6 @@ def lower_member(scope: LocalScope, node: ast.Attribute, owner: ir.Expr, name: s
         case ir.RecordT(cls=record) if record is RunningTimer and name != "slot":
             raise scope.error("timer-read", node)
         case ir.RecordT(names=names):
-            name = field_name(owner.type.cls, name)
             item = owner.type.item(name)
             if item is not None:
                 return ir.RecordItem(scope.place(node), item, owner, name)
@@ -227,9 +225,6 @@ def _lower_field(
     scope: LocalScope, node: ast.Attribute, owner: ir.Expr, classes: tuple[type, ...], name: str
 ) -> ir.Expr:
     symbols = scope.compiler.symbols
-    resolved = {field_name(cls, name) for cls in classes}
-    if len(resolved) == 1:
-        name = resolved.pop()
     types = [symbols.fields[cls][name].type for cls in classes if name in symbols.fields[cls]]
     joined = ir.join_all(list(types))
     if len(types) == len(classes) and joined is not None:

@@ -12,7 +12,6 @@ from collections.abc import Callable
 from types import MappingProxyType
 
 from ....models.language import Map, Process, every, has_lost_writes, heard, is_down, is_faulty, only, present, rank
-from ....models.language.aliases import resolve_keywords
 from ....models.language.records import is_named_tuple
 from ....models.language.specifications.markers import copy_field, pair_outcome
 from ....models.language.timers import Timer, outlasts
@@ -373,7 +372,6 @@ def lower_replace(scope: LocalScope, node: ast.Call) -> ir.Expr:
     if not isinstance(value.type, ir.RecordT):
         details = {"wanted": "a record", "actual": ir.describe(value.type)}
         raise scope.error("type-mismatch", node.args[0], name="replace", **details)
-    node = resolve_keywords(value.type.cls, node)
     names = tuple(keyword.arg or "**" for keyword in node.keywords)
     unexpected = next((name for name in names if name not in (value.type.names)), None)
     if unexpected is not None:

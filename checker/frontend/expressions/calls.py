@@ -13,7 +13,6 @@ from types import FunctionType, MethodType
 from typing import NewType, cast
 
 from ....models.language import Fifo, Process, Protocol, Sent, Symbol, require, sync
-from ....models.language.aliases import resolve_keywords
 from ....models.language.faults import forging_faults
 from ....models.language.records import is_named_tuple, is_record_like
 from ....models.language.values import has_every
@@ -156,7 +155,6 @@ def _construct(scope: LocalScope, node: ast.Call, cls: type) -> ir.Expr:
                 defaults[field.name] = build.call(field.default_factory.__name__, node)
             elif field.default is not dataclasses.MISSING:
                 defaults[field.name] = field.default
-    node = resolve_keywords(cls, node)
     for name in type_.names[len(node.args) :]:
         if has_every(defaults.get(name)) and all(keyword.arg != name for keyword in node.keywords):
             defaults[name] = lower_uniform_default(scope, node, type_, name, defaults[name])

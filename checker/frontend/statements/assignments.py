@@ -5,7 +5,6 @@ from __future__ import annotations
 import ast
 
 from ....models.language import every
-from ....models.language.aliases import field_name
 from ... import ir
 from .. import build
 from ..declarations.static import evaluate_annotation, resolve_static, unsupported_error
@@ -232,11 +231,10 @@ def resolve_field(scope: LocalScope, target: ast.expr) -> ir.ToField:
     if process is not None:
         _require_one_process_class(scope, target, process)
     cls = scope.compiler.symbols.class_of(owner.type)[0]
-    name = field_name(cls, target.attr)
-    declared = scope.compiler.symbols.fields[cls].get(name)
+    declared = scope.compiler.symbols.fields[cls].get(target.attr)
     if declared is None:
         raise _undeclared_error(scope, target, cls)
-    return ir.ToField(scope.place(target), declared.type, name, process)
+    return ir.ToField(scope.place(target), declared.type, target.attr, process)
 
 
 def _require_one_process_class(scope: LocalScope, target: ast.Attribute, owner: ir.Expr) -> None:

@@ -7,7 +7,6 @@ from collections.abc import Mapping, Set
 from functools import cache
 from types import MappingProxyType
 
-from ....models.language.aliases import field_name
 from ... import ir
 from ..declarations.symbols import SymbolTable, is_builtin, is_property
 
@@ -28,7 +27,6 @@ def reads_fields(text: str, fields: Set[str], symbols: SymbolTable) -> bool:
     The receiver is ignored because `self` may have aliases. Helpers and properties may read any field.
     """
     names = {node.attr for node in _nodes(text) if isinstance(node, ast.Attribute)}
-    names |= {field_name(cls, name) for cls in symbols.fields for name in names}
     calls = any(isinstance(node, ast.Call) for node in _nodes(text))
     reads_property = any(
         is_property(cls, name) for cls in symbols.fields for name in names if not is_builtin((cls,), name)

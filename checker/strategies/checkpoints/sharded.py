@@ -22,14 +22,13 @@ from ...engines.distributed import (
 from ...engines.distributed.checkpoints import unusable_folder_error
 from ...engines.distributed.cluster.connection import Placement, require_reachable
 from ...engines.distributed.cluster.proxy import RayProxy
-from ...engines.distributed.manifest import SCHEMA_1
 from ...engines.native.base.model import NativeModel
 from ..exhaustive import Engine, make_reference_explorer, run_on_engine
 from ..network_levels import check_unbounded_with_fallback
 from ..problem import CompiledProblem
 from ..unbounded_network import has_messages
 from .identity import installed_release, layout_identity, search_identity
-from .upgrade import LAYOUT_WARNING, MIGRATION_WARNING, UPGRADE_WARNING, judge_stored
+from .upgrade import LAYOUT_WARNING, UPGRADE_WARNING, judge_stored
 
 
 def explore_sharded(
@@ -110,7 +109,7 @@ def _migration_warnings(checkpoints: Checkpoints | None) -> tuple[Diagnostic, ..
     if checkpoints.archive:
         text = UPGRADE_WARNING.format(folder=checkpoints.archive)
     else:
-        text = MIGRATION_WARNING if checkpoints.recomputed.schema == SCHEMA_1 else LAYOUT_WARNING
+        text = LAYOUT_WARNING
     return (Diagnostic(text, Code.RECOMPUTED_CHECKPOINT),)
 
 

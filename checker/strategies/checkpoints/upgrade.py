@@ -7,25 +7,13 @@ Stored states are used only if nothing differs. Another layout alone is never re
 
 from __future__ import annotations
 
-import hashlib
-import os
 from collections.abc import Mapping
 
-from ....models.language import LostDisk, RestoredDisk
-from ....models.language.origins import is_bundled_file
-from ....models.language.protocol import is_reassigned
 from ...engines.distributed.checkpoints import StoredSearch
 from ...engines.distributed.manifest import SCHEMA_1, Manifest
 from ...ir import Program
-from ...ir.printer import show
-from ...semantics.retransmissions import declared_retransmissions
-from .identity import ENCODING_VERSION, MEANING, has_revised_semantics, installed_release
+from .identity import MEANING, installed_release
 
-TRUST_VARIABLE = "QUORATE_TRUST_CHECKPOINT"
-MIGRATION_WARNING = (
-    "the checkpoint has format 1, which does not identify this model exactly, so its levels are computed again once;"
-    f" if the model is unchanged, {TRUST_VARIABLE}=1 skips that where possible"
-)
 LAYOUT_WARNING = (
     "the checkpoint has another state layout, so its levels are computed again once;"
     " its files are kept until the search has caught up"
@@ -38,26 +26,17 @@ UPGRADE_WARNING = (
 
 def judge_stored(program: Program, current: Mapping[str, str], stored: Manifest) -> StoredSearch:
     """Return the identity of a stored search in the terms of the current one, and how far to trust it."""
-    identity = dict(stored.asked)
+    identity = _translate(stored.asked) if stored.schema == SCHEMA_1 else dict(stored.asked)
     trusted = True
-    may_be_outdated = _upgrade_may_matter(program, stored)
-    if stored.schema == SCHEMA_1:
-        # That format has a hash of the printed IR, which omits the definitions of records, enums and symbols.
-        identity = _translate(stored.asked)
-        same_text = identity["model"].endswith(f"(digest {_text_digest(program)})")
-        trusted = same_text and ENCODING_VERSION == 1 and os.environ.get(TRUST_VARIABLE) == "1"
-        if same_text and not may_be_outdated:
-            identity["model"] = current["model"]
+    may_be_outdated = stored.release != installed_release()
     if may_be_outdated and program.reorderings and _has_more_symmetry(current, identity):
         # Earlier releases turned symmetry off for the iterations that now evaluate every item.
         identity["symmetry"] = current["symmetry"]
         trusted = False
     if identity.get("messages") == "any" and not stored.bounded:  # this search uses symmetry with or without the flag
         identity["symmetry"] = current["symmetry"]
-        if stored.release != installed_release() and any(notice.hides_failure for notice in program.notices):
-            # that release may have used a symmetry that hides a failure
-            trusted = False
-            may_be_outdated = True
+        if may_be_outdated and any(notice.hides_failure for notice in program.notices):
+            trusted = False  # that release may have used a symmetry that hides a failure
     if not may_be_outdated or identity == current:
         return StoredSearch(identity, trusted, may_be_outdated)
     return StoredSearch(_with_current_meaning(program, identity, current), False, True)
@@ -84,22 +63,9 @@ def _with_current_meaning(program: Program, old: Mapping[str, str], current: Map
     return identity
 
 
-def _upgrade_may_matter(program: Program, stored: Manifest) -> bool:
-    """Return whether the release that wrote a checkpoint may have given the same source another meaning or layout."""
-    if stored.release:
-        return stored.release != installed_release()
-    # The releases that did not record themselves translate a user's own code as this one does, with these exceptions.
-    return (
-        any(is_bundled_file(function.place.file) for function in program.functions.values())
-        or bool(declared_retransmissions(program.cls))
-        or any(isinstance(fault, LostDisk | RestoredDisk) for fault in program.faults)
-        or program.hears
-        or is_reassigned(program.cls)
-        or has_revised_semantics(program)
-    )
-
-
 def _translate(old: Mapping[str, str]) -> dict[str, str]:
+    """Return the identity of a checkpoint of format 1. Its model matches no digest, so it is always computed again."""
+
     def listed(key: str, empty: str) -> str:
         return "" if old.get(key, empty) == empty else old[key]
 
@@ -113,10 +79,3 @@ def _translate(old: Mapping[str, str]) -> dict[str, str]:
         "deadlock": "on" if old.get("--deadlock") == "given" else "off",
         "all": "on" if old.get("--all") == "given" else "off",
     }
-
-
-def _text_digest(program: Program) -> str:
-    """Return the hash that format 1 has for a program."""
-    notices = (notice for notice in program.notices if not notice.hides_failure)
-    released = tuple(notice.replaced(why=notice.why.replace("may depend", "depends")) for notice in notices)
-    return hashlib.sha256(show(program.replaced(notices=released)).encode()).hexdigest()[:16]

@@ -7,6 +7,4 @@ from .explain import explain
 from .sending import explain_field
 from .stop import StopSite, explain_assertion, explain_failure, explain_guard
 
-Stop = StopSite  # deprecated name
-
-__all__ = ["Stop", "StopSite", "explain", "explain_assertion", "explain_failure", "explain_field", "explain_guard"]
+__all__ = ["StopSite", "explain", "explain_assertion", "explain_failure", "explain_field", "explain_guard"]
