@@ -34,7 +34,7 @@ from unittest.mock import patch
 from quorate.checker import Limits, Result, Violation, check, check_for
 from quorate.checker.core import SearchResult
 from quorate.checker.frontend import compile_model
-from quorate.checker.parameters.roles import ParameterRole, classify_parameters
+from quorate.checker.parameters import ParameterRole, describe_parameters
 from quorate.checker.pipeline.checks import goal_check, safety_check
 from quorate.checker.runtime.pool import run_forked
 from quorate.checker.strategies.traces.shrinking import shrink_result
@@ -110,7 +110,7 @@ def cites_change(case: BoundsCase, text: str) -> bool:
 def describe(case: BoundsCase, declared: Protocol, violation: Violation, seconds: float) -> Row:
     """Compare one counterexample with the results of other searches."""
     trace = violation.trace
-    roles = classify_parameters(compile_model(declared))
+    roles = describe_parameters(compile_model(declared)).roles
     capacities = [name for name, role in roles.items() if role is ParameterRole.CAPACITY]
     raised = [name for name in roles if trace.system.protocol.parameters[name] > declared.parameters[name]]
     row: Row = {"property": violation.name, "kind": violation.kind, "length": violation.length}

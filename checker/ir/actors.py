@@ -30,7 +30,7 @@ from .statements import Assign, Require, ToField
 from .type_bounds import names_in_bounds, operators_in, walk_types
 from .types import BagT, DictT, Int, MapT, OptionalT, RecordT, SeqT, SetT, SymbolT, TupleT, Type, UnionT
 from .unions import variants
-from .value_flow import Value, ValueFlow
+from .value_flow import Value, ValueFlow, flow_of
 from .walk import walk
 
 Group = SymbolT | Int
@@ -104,7 +104,7 @@ def find_actors(program: Program) -> Actors:
     possible = [group for group in mentioned if group in voters or group not in counters]
 
     # A value that is only a key, as in `acked: Map[Value, bool]`, never acts: the server beside it is used more.
-    flow = ValueFlow(program, ())
+    flow = flow_of(program)
     keyed = _find_owned(fields, possible, voters).keys() - _find_mailboxes(fields, possible)
     uses = {action: _count_uses(program, flow, action, named[action], keyed) for action in program.actions}
     leading = {counts.most_common(1)[0][0].group for counts in uses.values() if counts}

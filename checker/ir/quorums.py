@@ -40,7 +40,7 @@ from .program import Program
 from .routes import sending_clusters
 from .type_bounds import names_in_bounds
 from .types import Int, ProcessT, RecordT, RefT, SentT, SeqT, SetT, SymbolT, Type
-from .value_flow import Value, ValueFlow
+from .value_flow import Value, flow_of
 from .walk import walk
 
 
@@ -154,7 +154,7 @@ def _voters(program: Program, owners: ProcessT, members: Expr) -> Iterable[type]
 
 def _majority_operands(program: Program) -> Iterator[Node]:
     """Yield each use of the built-in quorum rule, and the parts of `n` in each `n // 2` and `2 * votes > n`."""
-    flow = ValueFlow(program, ())
+    flow = flow_of(program)
 
     def parts_of(function: str, number: Expr) -> Iterator[Node]:
         for part in walk(number):

@@ -6,6 +6,7 @@ from collections import defaultdict
 from collections.abc import Collection, Iterable, Iterator
 from typing import NamedTuple
 
+from ...models.language.memo import once_per_check
 from .. import ir
 from ..semantics.traversal import BreadthFirst
 
@@ -84,6 +85,10 @@ class ValueFlow:
                 return [result for callee in callees for result in self._results[callee]]
         return []
 
+    def definitions(self, value: Value) -> list[Value]:
+        """Return the expressions of which a value is a direct copy, or the collections from which a loop takes it."""
+        return [*self.copied_from(value), *self.iterated_over(value)]
+
     def origins(self, values: Iterable[Value]) -> Iterator[Value]:
         """Yield the expressions of which these values may be copies, through variables, calls and conditions."""
         for value in BreadthFirst(dict.fromkeys(values), self.copied_from):
@@ -118,8 +123,14 @@ class ValueFlow:
                 owners = (owner for owner in self._processes if not set(classes).isdisjoint(owner.classes))
                 return [stored for owner in owners for stored in self.stored.get((owner, name), ())]
             case ir.ReadField(owner=owner, name=name) | ir.RecordItem(value=owner, name=name):
-                return self.stored[owner.type, name]
+                return self.stored.get((owner.type, name), [])
             case ir.Length():
                 return []
         parts = (child.iterable if isinstance(child, ir.Generator) else child for child in ir.children(value.expr))
         return self.copied_from(value) or [Value(value.function, e) for e in parts if isinstance(e, ir.Expr)]
+
+
+@once_per_check
+def flow_of(program: ir.Program) -> ValueFlow:
+    """Return the flow of values through all functions of a program."""
+    return ValueFlow(program, ())

@@ -17,7 +17,7 @@ from ...models.language.memo import once_per_check
 from .. import ir
 from ..ir.callgraph import reachable_functions
 from ..ir.fits import parts
-from ..ir.value_flow import Value, ValueFlow
+from ..ir.value_flow import Value, ValueFlow, flow_of
 
 _SELECTIONS = (
     ir.MapItem,
@@ -40,7 +40,7 @@ Calls = Mapping[str, ir.Call]
 @once_per_check
 def find_budgets(program: ir.Program) -> list[ir.ToField]:
     """Return the fields that start full, and that steps assign but never raise."""
-    flow = ValueFlow(program, ())
+    flow = flow_of(program)
     steps = [function.name for function in reachable_functions(program, *(set(program.steps) - set(program.initial)))]
     updates: dict[tuple[str, ir.Type], list[Value]] = defaultdict(list)
     for target, value in list_assignments(program, steps):
@@ -130,7 +130,7 @@ class _Remainders:
                 return self._includes_all(self._flow.copied_from(value), {**calls, **dict.fromkeys(callees, expr)})
         if isinstance(expr, _SELECTIONS):
             return all_remain(expr.value)
-        sources = [*self._flow.copied_from(value), *self._flow.iterated_over(value)]
+        sources = self._flow.definitions(value)
         if function in calls:
             passed = calls[function].arguments
             sources = [source for source in sources if source.function == function or source.expr in passed]

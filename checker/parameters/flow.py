@@ -20,7 +20,7 @@ from ...models.language.parameters import dependent_parameters, source_parameter
 from .. import ir
 from ..ir.callgraph import reachable_functions
 from ..ir.type_bounds import bounds_of, names_in_bounds, own_nodes, walk_types
-from ..ir.value_flow import Value, ValueFlow
+from ..ir.value_flow import Value, flow_of
 from ..semantics.traversal import BreadthFirst
 from .reads import ParameterReads
 
@@ -43,7 +43,7 @@ class ParameterFlow:
         self.names = frozenset(dependent_parameters(model, {parameter, *sources}))
         self._program = program
         self._reads = ParameterReads(program)
-        self._flow = ValueFlow(program, ())
+        self._flow = flow_of(program)
         self._assignments = Counter(
             (function.name, node.name)
             for function in program.functions.values()

@@ -57,7 +57,7 @@ from ..ir.type_bounds import (
     walk_types,
 )
 from ..ir.types import MapT, SeqT, Type
-from ..ir.value_flow import Value, ValueFlow
+from ..ir.value_flow import Value, ValueFlow, flow_of
 from ..ir.walk import walk
 from .budgets import find_budgets, list_assignments
 from .reads import ParameterReads, list_symbol_counts
@@ -88,25 +88,6 @@ class ParameterKinds(NamedTuple):
     """The parameters that only end a run, whether or not a type names them."""
     search_bounds: frozenset[str]
     """The parameters that are declared as bounds of the search."""
-
-    def named(self, *kinds: ParameterKind) -> frozenset[str]:
-        """Return the parameters of these kinds."""
-        return frozenset(name for name, kind in self.by_name.items() if kind in kinds)
-
-    @property
-    def limits(self) -> frozenset[str]:
-        """The limits of the design."""
-        return self.named(ParameterKind.LIMIT, ParameterKind.DECLARED_LIMIT)
-
-    @property
-    def enforced(self) -> frozenset[str]:
-        """The undeclared parameters that steps read. A violation beyond one of them counts."""
-        return self.named(ParameterKind.ENFORCED, ParameterKind.LIMIT)
-
-    @property
-    def doubtful(self) -> frozenset[str]:
-        """The undeclared parameters whose bounds are claims, since they may prune the very step that is a bug."""
-        return self.enforced | self.named(ParameterKind.OBSERVED)
 
 
 @once_per_check
@@ -209,7 +190,7 @@ def _list_pools(program: Program) -> set[str]:
     reads = ParameterReads(program)
     if not reads.in_any_way(walk(*reachable_functions(program, *program.steps))):
         return set()
-    flow = ValueFlow(program, ())
+    flow = flow_of(program)
     later = [function.name for function in reachable_functions(program, *(set(program.steps) - set(program.initial)))]
     taken_from, cut = set[str](), set[str]()
     for target, value in list_assignments(program, later):

@@ -12,7 +12,7 @@ from ...models.language.faults import Fault
 from ..ir.fits import parts
 from ..ir.program import Program
 from ..ir.types import Int
-from .roles import symbol_classes
+from .subjects import symbol_classes
 
 
 class LiteralBound(NamedTuple):

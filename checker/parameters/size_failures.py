@@ -15,11 +15,10 @@ from ...models.language import Place
 from .. import ir
 from ..ir.callgraph import walk_reachable
 from ..ir.quorums import sizes_in
-from ..ir.value_flow import Value, ValueFlow
+from ..ir.value_flow import Value, flow_of
+from .sources import list_same_items
 
 _STATE = ir.Heard, ir.HeardWhere, ir.IsDown, ir.IsFaulty, ir.ReadField, ir.Sent, ir.UnderWay
-
-_KEEPS_LENGTH = ir.Enumerate, ir.MapPairs, ir.MapValues, ir.Reversed, ir.Sorted, ir.ToSeq, ir.Widen
 
 _Located = tuple[ir.Function, ir.Node]
 
@@ -108,7 +107,7 @@ class _Inputs:
 
     def __init__(self, program: ir.Program, *, is_lookup: bool, excuses_rank: bool) -> None:
         self._program, self._is_lookup, self._excuses_rank = program, is_lookup, excuses_rank
-        self._flow = ValueFlow(program, ())
+        self._flow = flow_of(program)
         self._sizes: set[str] = set()
         self._followed: set[tuple[str, str, bool]] = set()
 
@@ -164,13 +163,11 @@ class _Inputs:
         """Read what decides the length of a sequence or set, or the keys of a map."""
         if isinstance(collection.type, ir.MapT) and not isinstance(collection.type, ir.DictT):
             self._sizes |= sizes_in(self._program, collection.type.key)
-        elif isinstance(collection, _KEEPS_LENGTH):
-            self._read_length(function, collection.value)
+        elif operands := list_same_items(collection):
+            for operand in operands:
+                self._read_length(function, operand)
         elif isinstance(collection, ir.SeqOf):
             self._read_number_of_items(function, collection.generators)
-        elif isinstance(collection, ir.Concat):
-            self._read_length(function, collection.left)
-            self._read_length(function, collection.right)
         elif isinstance(collection, ir.Local) and not self._flow.is_chosen(Value(function, collection)):
             for definition in self._definitions(function, collection, is_length=True):
                 self._read_length(*definition)
@@ -203,7 +200,7 @@ class _Inputs:
         loops = [node.iterable for node in nodes if isinstance(node, ir.For)]
         if not self._is_lookup and any(loop is iterable.expr for loop in loops for iterable in iterables):
             raise _ReadsRun
-        return [*copies, *iterables]
+        return self._flow.definitions(value)
 
     def _note_size(self, node: ir.Node) -> None:
         match node:

@@ -20,11 +20,10 @@ from .. import ir
 from ..ir.callgraph import reachable_functions
 from ..ir.quorums import counted_types, processes_in
 from ..ir.routes import sending_clusters
-from ..ir.value_flow import Value, ValueFlow
+from ..ir.value_flow import Value, flow_of
 from ..semantics.traversal import BreadthFirst
 from .positions import Positions
-
-_REARRANGEMENTS = ir.Enumerate, ir.MapPairs, ir.MapValues, ir.Reversed, ir.Slice, ir.Sorted, ir.ToSeq, ir.ToSet
+from .sources import Sources, list_same_items
 
 
 class Threshold(NamedTuple):
@@ -43,10 +42,10 @@ def find_thresholds(program: ir.Program, constants: Collection[str], bounds: Col
     """Yield the comparisons of these constants with counts and positions. A number within the `bounds` is no count."""
     if not constants:
         return
-    flow = ValueFlow(program, ())
-    counts = _Counts(program, flow, bounds)
+    sources = Sources(program)
+    counts = _Counts(program, sources, bounds)
     dependents = {name: dependent_parameters(program.cls, [name]) for name in sorted(constants)}
-    positions = Positions(program, flow, set[str]().union(*dependents.values()), counts.enumerated)
+    positions = Positions(program, sources, set[str]().union(*dependents.values()), counts.enumerated)
 
     def list_thresholds(groups: set[str], read: set[str], place: Place, *, is_position: bool) -> Iterator[Threshold]:
         for constant, names in dependents.items():
@@ -87,8 +86,9 @@ def _limits_of(function: ir.Function) -> Iterator[tuple[ir.Order, ir.Expr]]:
 class _Counts:
     """The numbers in a program that count the members of a group."""
 
-    def __init__(self, program: ir.Program, flow: ValueFlow, bounds: Collection[str]) -> None:
-        self._program, self._bounds, self._flow = program, set(bounds), flow
+    def __init__(self, program: ir.Program, sources: Sources, bounds: Collection[str]) -> None:
+        self._program, self._bounds = program, set(bounds)
+        self._flow, self._sources = flow_of(program), sources
         self._clusters = {cluster.name for cluster in program.clusters}
         self._tallies: dict[tuple[str, str], set[str]] = defaultdict(set)
         """The clusters that a variable or field counts one by one, by its function, or "" for a field, and its name."""
@@ -144,13 +144,8 @@ class _Counts:
         return [], set()
 
     def inputs(self, function: str, numbers: Iterable[ir.Expr]) -> list[Value]:
-        """Return the expressions from which some numbers are computed, other than through a condition."""
-
-        def operands(value: Value) -> list[Value]:
-            found = [*self._flow.operands(value), *self._flow.iterated_over(value)]
-            return [operand for operand in found if not isinstance(operand.expr.type, ir.Bool | ir.RefT)]
-
-        return list(BreadthFirst([Value(function, number) for number in numbers], operands))
+        """Return the expressions from which some numbers are computed."""
+        return [part.value for part in self._sources.find(function, numbers)]
 
     def groups_behind(self, numbers: Collection[Value]) -> set[str]:
         """Return the groups that some of these numbers count."""
@@ -186,10 +181,10 @@ class _Counts:
 
     def _built_from(self, value: Value) -> list[Value]:
         function, collection = value
-        if isinstance(collection, _REARRANGEMENTS):
+        if operands := list_same_items(collection):
+            return [Value(function, operand) for operand in operands]
+        if isinstance(collection, ir.Slice | ir.ToSet):
             return [Value(function, collection.value)]
-        if isinstance(collection, ir.Concat):
-            return [Value(function, collection.left), Value(function, collection.right)]
         if isinstance(collection, ir.SeqOf | ir.SetOf | ir.MapOf | ir.Sum):
             return [Value(function, generator.iterable) for generator in collection.generators]
         return self._flow.copied_from(value)

@@ -9,7 +9,8 @@ from ...models.language.memo import once_per_check
 from ...models.language.protocol import try_parameters
 from ...traces import Trace
 from .. import ir
-from ..parameters.roles import constrained_parameters, message_only_bounds, network_bound_names
+from ..parameters import describe_parameters
+from ..parameters.subjects import message_only_bounds, network_bound_names
 from ..semantics import Kind, Step, System
 
 _MANY = 10**6
@@ -18,7 +19,7 @@ _MANY = 10**6
 @once_per_check
 def unlimited_crash_bounds(program: ir.Program) -> tuple[str, ...]:
     """Return the parameters that limit tolerated crashes with a restart, and that nothing else depends on."""
-    excluded = constrained_parameters(program) | network_bound_names(program.network)
+    excluded = describe_parameters(program).constrained | network_bound_names(program.network)
     return tuple(
         parameter.name
         for parameter in program.parameters

@@ -38,7 +38,7 @@ from ..core.runs import NetworkFallback, Outcome, Run
 from ..engines.native.running import FALLBACK_CODES
 from ..ir import Program
 from ..ir.features import hearing_functions
-from ..parameters.roles import message_only_bounds
+from ..parameters.subjects import message_only_bounds
 from ..reduction.abstraction import abstract_network, count_in_flight, fit_trace, with_capacity, without_consumption
 from ..reduction.builder import build_reduction
 from ..reduction.crashes import uncounted_faults, with_crashes_of

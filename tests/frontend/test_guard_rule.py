@@ -8,7 +8,7 @@ from quorate.checker.frontend import compile_model
 from quorate.checker.ir.digest import semantic_digest
 from quorate.checker.ir.instance import Instance
 from quorate.checker.ir.routes import find_routes
-from quorate.checker.parameters.roles import ParameterRole, classify_parameters
+from quorate.checker.parameters import ParameterRole, describe_parameters
 from quorate.checker.semantics import System
 from quorate.models.language import (
     AtMost,
@@ -235,7 +235,7 @@ def test_automatic_bounds_keep_a_cluster_with_a_table_of_weights():
         voters: Cluster[Weighted] = cluster(4)
         network = MessageSet()
 
-    assert classify_parameters(compile_model(Table)) == {"voters": ParameterRole.RULE}
+    assert describe_parameters(compile_model(Table)).roles == {"voters": ParameterRole.RULE}
 
 
 class Impatient(Weighted):

@@ -8,7 +8,7 @@ from quorate.checker import bmc, check, check_for, prove, simulate
 from quorate.checker.core import ModelFailed, Scale
 from quorate.checker.frontend import compile_model
 from quorate.checker.ir.digest import semantic_digest
-from quorate.checker.parameters.kinds import ParameterKind, find_parameter_kinds
+from quorate.checker.parameters import ParameterKind, describe_parameters
 from quorate.models.language import ModelError
 
 from ..support.limits import AS_BOUND, AS_LIMIT, CAR_PARK, CORRECT, LEAVES, UNGUARDED, add, edit
@@ -31,8 +31,8 @@ DERIVED = [('"spaces")]', '"size")]'), add('size: int = derived("spaces")')]
 )
 @pytest.mark.parametrize("derived", [[], DERIVED], ids=["direct", "derived"])
 def test_the_kind_follows_from_the_code_unless_it_is_declared(edits, kind, derived, build):
-    kinds = find_parameter_kinds(compile_model(build(CAR_PARK, *edits, *derived)))
-    assert set(kinds.by_name.values()) == {kind}
+    kinds = describe_parameters(compile_model(build(CAR_PARK, *edits, *derived)))
+    assert set(kinds.kinds.values()) == {kind}
 
 
 ENGINES = {

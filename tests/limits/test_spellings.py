@@ -4,7 +4,7 @@ import pytest
 
 from quorate.checker import check, prove, replay
 from quorate.checker.frontend import compile_model
-from quorate.checker.parameters.kinds import ParameterKind, find_parameter_kinds
+from quorate.checker.parameters import ParameterKind, describe_parameters
 
 from ..support.limits import names_of
 
@@ -52,7 +52,7 @@ def exactly(model):
 
 
 def kind_of(model):
-    return find_parameter_kinds(compile_model(model)).by_name["places"]
+    return describe_parameters(compile_model(model)).kinds["places"]
 
 
 @pytest.mark.parametrize("edits", [[], [FULL_DICT]], ids=["map", "dict"])

@@ -6,7 +6,7 @@ import pytest
 
 from quorate.checker import check
 from quorate.checker.loading.bundled import everything
-from quorate.checker.parameters.kinds import find_parameter_kinds
+from quorate.checker.parameters import ParameterRole, describe_parameters
 from quorate.checker.strategies.recovery.bounds import recovery_bounds
 from quorate.models.classic.alternating_bit import AlternatingBit
 from quorate.models.language import Range, action, invariant, require, search_bound, shared
@@ -23,7 +23,7 @@ MODELS = {bundled.name: bundled.model for bundled in everything() if not is_exte
 def test_every_parameter_that_prunes_is_declared(name):
     model = MODELS[name]
     program = compile_once(model)
-    undeclared = find_parameter_kinds(program).by_name.keys() - declared_bounds(model) - declared_limits(model)
+    undeclared = describe_parameters(program).kinds.keys() - declared_bounds(model) - declared_limits(model)
     undeclared -= {cluster.name for cluster in program.clusters}
     assert undeclared == ({"batch"} if issubclass(model, Raft) else set())
 
@@ -31,7 +31,7 @@ def test_every_parameter_that_prunes_is_declared(name):
 def test_the_batch_of_raft_is_neither_kind():
     """A search must try larger batches, which `design_limit` forbids. Recovery must not, as with `search_bound`."""
     program = compile_once(Raft)
-    assert "batch" not in find_parameter_kinds(program).fixed
+    assert describe_parameters(program)["batch"].role is ParameterRole.BOUND
     assert "batch" not in recovery_bounds(program, Raft()).counters
 
 

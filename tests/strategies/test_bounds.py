@@ -11,7 +11,7 @@ import pytest
 
 from quorate.checker.core.runs import Outcome, Search, covers
 from quorate.checker.frontend import compile_model
-from quorate.checker.parameters.roles import ParameterRole, classify_parameters
+from quorate.checker.parameters import ParameterRole, describe_parameters
 from quorate.checker.runtime.meter import Cost
 from quorate.checker.strategies.auto_bounds.raising import CHEAP_SECONDS, TINY_SEARCH, raise_bounds
 from quorate.checker.strategies.bounds import adjust
@@ -30,7 +30,7 @@ def make_bounds(protocol: Protocol) -> Bounds:
 
 
 def test_raft_parameter_roles() -> None:
-    assert classify_parameters(compile_model(Raft())) == {
+    assert describe_parameters(compile_model(Raft())).roles == {
         "servers": ParameterRole.CLUSTER,
         "terms": ParameterRole.BOUND,
         "entries": ParameterRole.BOUND,

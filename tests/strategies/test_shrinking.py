@@ -8,7 +8,7 @@ import pytest
 
 from quorate.checker import Limits, Violation, shrink, simulate
 from quorate.checker.frontend import compile_model
-from quorate.checker.parameters.roles import ParameterRole, classify_parameters
+from quorate.checker.parameters import ParameterRole, describe_parameters
 from quorate.checker.semantics import Kind, Outcome, Step, System
 from quorate.checker.strategies.traces import local_search, shortest_trace
 from quorate.models.language import Protocol, Range, action, constraint, invariant, require, shared
@@ -165,7 +165,7 @@ def test_deadlock_is_unchanged_and_plain_run_is_rejected() -> None:
 
 
 def test_quorum_sizes_are_protocol_constants() -> None:
-    found = classify_parameters(compile_model(FlexiblePaxos()))
+    found = describe_parameters(compile_model(FlexiblePaxos())).roles
     assert {name for name, role in found.items() if role is ParameterRole.RULE} == {"quorum_one", "quorum_two"}
 
 

@@ -5,7 +5,7 @@ from typing import Annotated
 import pytest
 
 from quorate.checker.frontend import compile_model
-from quorate.checker.parameters.roles import ParameterRole
+from quorate.checker.parameters import ParameterRole
 from quorate.checker.strategies.bounds.facts import Bounds
 from quorate.models.language import (
     Map,

@@ -6,7 +6,7 @@ import pytest
 
 from quorate.checker import bmc, check, check_for, prove
 from quorate.checker.frontend import compile_model
-from quorate.checker.parameters.durations import TimeRole, classify_time_parameters
+from quorate.checker.parameters import TimeRole, describe_parameters
 from quorate.traces.timing import real_clocks
 
 from ..codegen.lower.harness import load
@@ -219,7 +219,7 @@ CHOSEN = 'wanted: Annotated[int, Range(1, "most")]'
 )
 def test_a_bound_is_raised_unless_it_limits_a_duration(argument, body, role, oven):
     protocol = oven(LIMITED.format(argument=argument, body=body), "most: int = 4\n" + every_oven("True"))
-    assert classify_time_parameters(compile_model(protocol)) == {"most": role}
+    assert describe_parameters(compile_model(protocol))["most"].time_role is role
     assert ("most" in bounds_of(protocol).raisable) == (role is TimeRole.COUNTER)
 
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from quorate.checker import prove
 from quorate.checker.frontend import compile_model
-from quorate.checker.parameters.roles import message_only_bounds
+from quorate.checker.parameters.subjects import message_only_bounds
 from quorate.models.language import Bag, Protocol, invariant
 
 from ..language.errors import raises_code

@@ -32,8 +32,8 @@ from ...core.stages import stage
 from ...ir import Program
 from ...ir.type_bounds import names_in_bounds
 from ...loading.excess import ROOMS, with_excess
+from ...parameters import ParameterFacts, ParameterKind, ParameterTable, describe_parameters
 from ...parameters.flow import ParameterFlow
-from ...parameters.kinds import ParameterKind, ParameterKinds, find_parameter_kinds
 from ...parameters.uses import ParameterUses
 from ...semantics.shape import Shape
 from ...strategies.bounds.missing_keys import list_missing_keys
@@ -117,17 +117,19 @@ class _Repetition:
         return self._log.find_program(type(self._protocol))
 
     @cached_property
-    def _kinds(self) -> ParameterKinds:
-        return find_parameter_kinds(self._program)
+    def _parameter_table(self) -> ParameterTable:
+        return describe_parameters(self._program)
 
     def run(self) -> CheckLog:
         first = self._log.result
         pruning = self._list_pruning(first)
-        decisive = {*self._kinds.enforced, NETWORK}
+        decisive = {*self._parameter_table.enforced, NETWORK}
         if first.interrupted:
             is_due = bool(pruning) and self._is_finished(replace(first, interrupted=False))
         else:
-            is_due = self._is_finished(first) or (_may_lack_room(first) and bool(pruning & self._kinds.limits))
+            is_due = self._is_finished(first) or (
+                _may_lack_room(first) and bool(pruning & self._parameter_table.limits)
+            )
         if not is_due:
             return self._log
         # A property that only restates a type would fail first, and hide the failures that count.
@@ -140,7 +142,7 @@ class _Repetition:
             if not observed.isdisjoint(self._pruning_beyond):
                 self._log = replace(self._log, exceeded=tuple(set(self._log.exceeded) - passed))
             open_names = (pruning & decisive) - passed  # they have their warning
-            self._repeat(observed | passed, self._kinds.doubtful - open_names - self._blamed)
+            self._repeat(observed | passed, self._parameter_table.doubtful - open_names - self._blamed)
         result = replace(self._log.result, elapsed_seconds=self._seconds)
         if self._is_interrupted:
             doubt = Doubt(f"{INTERRUPTED} before the pruned steps were checked", stop=StopReason.INTERRUPTED)
@@ -354,9 +356,9 @@ class _Repetition:
     def _list_pruning(self, result: SearchResult) -> set[str]:
         """Return the doubtful parameters that have pruned a step, and `NETWORK` if a literal capacity has."""
         pruning = set[str]()
-        if self._kinds.doubtful:
+        if self._parameter_table.doubtful:
             pruned = result.pruned & self._protocol.parameters.keys()
-            pruning |= self._kinds.doubtful & ParameterUses(self._program).behind(pruned)
+            pruning |= self._parameter_table.doubtful & ParameterUses(self._program).behind(pruned)
         capacity = getattr(self._program.network, "capacity", None)
         is_literal = capacity is not None and not names_in(capacity)
         has_room = name_excess(type(self._protocol), NETWORK) in result.parameters
@@ -380,7 +382,7 @@ class _Repetition:
 
     def _name_suspects(self, names: Collection[str]) -> Collection[str]:
         """Return the subject of a warning. If a search had room for both kinds, the enforced ones have passed alone."""
-        return set(names) - self._kinds.enforced - {NETWORK} or names
+        return set(names) - self._parameter_table.enforced - {NETWORK} or names
 
     def _warn_of_run(self, names: Collection[str], finding: str, trace: Trace | None) -> None:
         self._warn(warn_of_overrun(self._protocol, self._name_suspects(names), finding, trace))
@@ -401,11 +403,11 @@ class _NodeRepetition(_Repetition):
     """The repetition of a check of real code. Nothing shows that nodes enforce a bound, so each failure is open."""
 
     @cached_property
-    def _kinds(self) -> ParameterKinds:
+    def _parameter_table(self) -> ParameterTable:
         from ...strategies.external.limits import list_read_parameters  # other checks start sooner without it
 
-        observed = dict.fromkeys(list_read_parameters(type(self._protocol)), ParameterKind.OBSERVED)
-        return ParameterKinds(observed, fixed=frozenset(), run_lengths=frozenset(), search_bounds=frozenset())
+        observed = list_read_parameters(type(self._protocol))
+        return ParameterTable(ParameterFacts(name, kind=ParameterKind.OBSERVED) for name in observed)
 
     def _list_pruning(self, result: SearchResult) -> set[str]:
         from ...strategies.external.bounds import list_field_bounds
@@ -415,7 +417,7 @@ class _NodeRepetition(_Repetition):
         if result.coverage is not None:  # walks raise all bounds together, so that they may never reach this one
             raised = list_field_bounds(Shape(self._protocol)) - model._clusters.keys()
             pruning |= {name for name in raised if name_excess(model, name) not in result.parameters}
-        return (pruning & self._kinds.doubtful) - dict(excess_of(model).parameters).keys()
+        return (pruning & self._parameter_table.doubtful) - dict(excess_of(model).parameters).keys()
 
     def _take_every_step(self, names: Collection[str], tight: frozenset[str], near: CheckLog) -> _Search:
         """Search briefly with the most room. The properties have seen each pruned step, but not what follows it."""

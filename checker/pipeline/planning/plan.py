@@ -21,7 +21,7 @@ from ...core import Limits, Scale, Violation, assertion_place
 from ...frontend import compile_model
 from ...ir import Assert, walk
 from ...loading.trace_matching import takes_a_retransmission
-from ...parameters.roles import network_bound_names
+from ...parameters.subjects import network_bound_names
 from ...reduction.network_reads import find_closing_step
 from ...semantics.properties import declares_invariants
 from ...semantics.retransmissions import declared_retransmissions, takes_retransmissions, with_retransmissions

@@ -19,7 +19,7 @@ from ...core import ModelFailed, Violation
 from ...core.results.excess import describe_excess, warn_of_overrun
 from ...ir import Program
 from ...ir.type_bounds import bounds_of, names_in_bounds, state_types
-from ...parameters.kinds import find_parameter_kinds
+from ...parameters import describe_parameters
 from ...strategies.bounds.missing_keys import list_missing_keys
 from ...strategies.bounds.overruns import excuse_overrun, rests_on_enforced
 from .goal import ProofModel
@@ -35,7 +35,7 @@ class Overruns(NamedTuple):
 
 def list_doubtful(program: Program) -> frozenset[str]:
     """Return the parameters that may be limits of the design, and have no room yet."""
-    return find_parameter_kinds(program).doubtful - dict(excess_of(program.cls).parameters).keys()
+    return describe_parameters(program).doubtful - dict(excess_of(program.cls).parameters).keys()
 
 
 def search_pruned_steps(
@@ -50,7 +50,7 @@ def search_pruned_steps(
     `warn_of_gaps` gets the parameters beyond which nothing was found.
     """
     protocol = model.protocol
-    enforced = find_parameter_kinds(model.program).enforced
+    enforced = describe_parameters(model.program).enforced
     warnings = list[Diagnostic]()
     blamed = frozenset[str]()
     observed = doubtful - enforced

@@ -15,8 +15,8 @@ from ....models.language.protocol import explicit_parameters, with_explicit
 from ...frontend import compile_model
 from ...ir import Program
 from ...loading.model import ModelSpec
+from ...parameters import ParameterRole, describe_parameters
 from ...parameters.literal_bounds import fault_budget, literal_bounds
-from ...parameters.roles import ParameterRole, classify_parameters, constrained_parameters
 from ...strategies.bounds.facts import Bounds
 from .goal import ProofModel
 from .request import ProofRequest
@@ -94,10 +94,9 @@ def _require_bounded_timers(model: ProofModel, request: ProofRequest) -> None:
 
 def _fault_budgets(model: ProofModel) -> list[str]:
     """Return the budgets of promised faults, except those that state how many the protocol tolerates."""
-    related = constrained_parameters(model.program)
-    values = model.protocol.parameters
-    budgets = (name for name, role in classify_parameters(model.program).items() if role is ParameterRole.FAULTS)
-    return [name for name in budgets if name not in related or values[name] == 0]
+    parameters, values = describe_parameters(model.program), model.protocol.parameters
+    budgets = parameters.with_role(ParameterRole.FAULTS)
+    return [name for name in budgets if not parameters[name].is_constrained or values[name] == 0]
 
 
 def _search_bounds(model: ProofModel) -> list[str]:

@@ -28,7 +28,7 @@ from ...core import (
 from ...core.counterexamples.keeping import keep_violation
 from ...engines.reference.coverage import CoverageTarget
 from ...engines.reference.sampling import Survey, survey
-from ...parameters.roles import ParameterRole
+from ...parameters import ParameterRole
 from ...runtime.deadline import Deadline
 from ...semantics import PropertyEvaluator, System
 from ...strategies.auto_bounds.conclusion import find_violated

@@ -13,7 +13,7 @@ from ....models.language.recovery import recovery_goals
 from ...core import Result, SearchResult, Violation
 from ...core.counterexamples.reconstruction import FailedExplanation
 from ...core.results.verdict import settle
-from ...parameters.kinds import find_parameter_kinds
+from ...parameters import describe_parameters
 from ..diagnosis.explosion import diagnose
 from ..planning.phases import CheckLog, PhaseKind
 from .fallbacks import explain_bounded_network, list_fallbacks, merge_fallback_warnings
@@ -78,4 +78,4 @@ def list_failed_explanations(violations: Iterable[Violation]) -> Iterator[Diagno
 def _list_limits(model: type[Protocol], log: CheckLog) -> frozenset[str]:
     if is_external(model):
         return declared_limits(model)
-    return find_parameter_kinds(log.find_program(model)).limits
+    return describe_parameters(log.find_program(model)).limits

@@ -12,7 +12,7 @@ from functools import partial
 from ....models.language import ModelError, Protocol
 from ....models.language.diagnostics import Code, Diagnostic
 from ...core import INTERRUPTED, Doubt, Parameters, Verdict
-from ...parameters.roles import ParameterRole
+from ...parameters import ParameterRole
 from ...strategies.bounds import adjust
 from ...strategies.bounds.facts import Bounds
 from ...strategies.vacuity.assumptions import find_masking, list_baselines, list_own_ancestors

@@ -9,7 +9,7 @@ from ....models.language.diagnostics import Code, Diagnostic
 from ...core import SearchResult, Verdict
 from ...frontend.checks.caveats import model_caveats
 from ...ir import Program
-from ...parameters.roles import ParameterRole, classify_parameters
+from ...parameters import ParameterRole, describe_parameters
 from ..planning.commands import exceeds_capacity
 from ..planning.plan import Plan, message_parameters
 from ..requests.request import BoundsMode
@@ -70,7 +70,7 @@ def _network_fallback(plan: Plan, program: Program, safety: SearchResult) -> Ite
 
 def _describe(program: Program, result: SearchResult, names: Iterable[str]) -> str:
     """Return bounds as text: `no crashes, at most 2 messages in flight, terms=2`."""
-    role = classify_parameters(program)
+    role = describe_parameters(program).roles
 
     def describe(name: str, value: object) -> str:
         if role.get(name) is ParameterRole.FAULTS and value == 0:

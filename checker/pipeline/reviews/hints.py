@@ -8,7 +8,7 @@ from ....models.language.diagnostics import Code, Diagnostic
 from ....models.language.external import is_external
 from ...core import Parameters
 from ...frontend import compile_model
-from ...parameters.durations import TimeRole, classify_time_parameters
+from ...parameters import TimeRole, describe_parameters
 from ...strategies.bounds.facts import Bounds
 from .evidence import Evidence
 
@@ -34,8 +34,8 @@ def list_hints(bounds: Bounds, found: Parameters) -> Iterator[Diagnostic]:
             continue
         text = f"the violation has {name}={size}; {advice}, declare that with @fits"
         yield Diagnostic(text, Code.UNUSUAL_BOUNDS, name)
-    for name, role in classify_time_parameters(bounds.program).items():
-        if role is TimeRole.COUNTER and found[name] != bounds.declared[name]:
+    for name in sorted(describe_parameters(bounds.program).select(lambda facts: facts.time_role is TimeRole.COUNTER)):
+        if found[name] != bounds.declared[name]:
             text = (
                 f"the violation has {name}={found[name]}, which allows longer timers; if the design has a limit, "
                 "declare that with @fits"

@@ -13,7 +13,7 @@ from itertools import product
 from ...core import Parameters
 from ...core.run_kinds import SearchKind
 from ...core.runs import Outcome, Run, Search, is_within
-from ...parameters.roles import ParameterRole
+from ...parameters import ParameterRole
 from ..bounds.facts import Bounds
 from .budget import Series
 from .series import Known, on_network_of, search, settle_shrunk

@@ -17,7 +17,7 @@ from itertools import count
 from ...core import Parameters
 from ...core.run_kinds import Purpose, SearchKind, SearchNetwork
 from ...core.runs import Outcome, Search, Walks, is_within
-from ...parameters.roles import ParameterRole
+from ...parameters import ParameterRole
 from ..bounds import adjust
 from ..bounds.facts import Bounds
 from ..bounds.smaller_clusters import list_smaller_clusters

@@ -18,7 +18,8 @@ from ....models.language.protocol import explicit_parameters
 from ...core import Parameters
 from ...ir import SymbolT
 from ...ir.actors import find_actors, size_names
-from ...parameters.roles import ParameterRole, counted_groups
+from ...parameters import ParameterRole
+from ...parameters.subjects import counted_groups
 from ...semantics import Outcome, PropertyFailed, System
 from ..bounds import adjust
 from ..bounds.facts import Bounds

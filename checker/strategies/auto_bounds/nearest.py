@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from ...core.runs import Outcome, Run, Search
-from ...parameters.roles import ParameterRole
+from ...parameters import ParameterRole
 from ..bounds.facts import Bounds
 from ..bounds.frontier import find_frontier
 from .budget import Series

@@ -10,7 +10,7 @@ from ...codegen.tiering import preload
 from ...engines.native.tables.linking import features_of, kernel_source
 from ...ir.instance import Instance
 from ...ir.routes import find_routes
-from ...parameters.roles import message_only_bounds
+from ...parameters.subjects import message_only_bounds
 from ...reduction.abstraction import abstract_network
 from ...reduction.crashes import unlimited_crash_bounds
 from ...reduction.network_reads import find_network_reads

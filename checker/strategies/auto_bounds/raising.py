@@ -16,7 +16,7 @@ from ...core import Parameters, SearchResult
 from ...core.results.leading_search import highest_search
 from ...core.run_kinds import Purpose, SearchKind, SearchNetwork
 from ...core.runs import MAX_MEMBERS, Outcome, Search, Walks, covers, find_plateaus
-from ...parameters.roles import ParameterRole
+from ...parameters import ParameterRole
 from ..bounds import adjust
 from ..bounds.facts import Bounds
 from ..bounds.frontier import find_frontier

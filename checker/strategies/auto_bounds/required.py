@@ -21,7 +21,7 @@ from ...core.run_kinds import Purpose, SearchKind, SearchNetwork, WalkEngine
 from ...core.runs import MAX_MEMBERS, WALK_STEPS, Run, Search, Walks, covers, is_within
 from ...ir import Program, walk
 from ...ir.features import heard_classes
-from ...parameters.roles import ParameterRole
+from ...parameters import ParameterRole
 from ..bounds import adjust
 from ..bounds.facts import Bounds
 from ..query import SearchQuery

@@ -19,7 +19,8 @@ from ...codegen.layout.pack import Packing
 from ...codegen.layout.state import StateLayout
 from ...core import Parameters
 from ...engines.native.running import SLOTS
-from ...parameters.roles import ParameterRole, compared_literals
+from ...parameters import ParameterRole
+from ...parameters.rounds import compared_literals
 from ...semantics import System
 from ...semantics.domains import MAX_VALUES
 from ...semantics.shape import MethodShape, Shape

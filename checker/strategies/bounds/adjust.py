@@ -17,9 +17,7 @@ from ....models.language.parameter_constraints import add_tied_bounds
 from ....models.language.parameters import source_parameters, without_derived
 from ....models.language.protocol import explicit_parameters
 from ...core import Parameters
-from ...parameters.roles import (
-    ParameterRole,
-)
+from ...parameters import ParameterRole
 from .facts import Bounds
 
 

@@ -29,7 +29,8 @@ from ... import ir
 from ...core import Parameters
 from ...ir.callgraph import walk_reachable
 from ...ir.quorums import majority_groups
-from ...parameters.roles import ParameterRole, loose_thresholds
+from ...parameters import ParameterRole
+from ...parameters.roles import loose_thresholds
 
 MAX_GROWTH = 8
 """The most processes that one more faulty process may need."""

@@ -18,20 +18,17 @@ from ....models.language.protocol import explicit_parameters
 from ... import ir
 from ...core import ANY, Parameters, SearchResult
 from ...ir.actors import find_actors, member_field_types
+from ...parameters import ParameterRole, describe_parameters
 from ...parameters.literal_bounds import LiteralBound, literal_bounds
-from ...parameters.roles import (
-    ParameterRole,
-    classify_parameters,
+from ...parameters.rounds import round_bound
+from ...parameters.subjects import (
     counted_groups,
     counter_bounds,
-    explain_fixed,
     history_only_bounds,
     item_count_bounds,
     length_bounds,
     mailbox_bounds,
     message_only_bounds,
-    round_bound,
-    time_constants,
     voter_groups,
 )
 from ...parameters.uses import IN_STEPS, SILENT, ParameterUses, Use
@@ -98,7 +95,8 @@ class Bounds:
         uses = ParameterUses(program)
         majorities = voter_groups(program)
         indirect = list_indirect_bounds(program, protocol, uses)
-        roles = classify_parameters(program, indirect)
+        parameters = describe_parameters(program, indirect)
+        roles = parameters.roles
         # a model without processes represents its servers as symbols or numbers
         numbered = {name for name in counted_groups(program, program.steps) if roles.get(name) is ParameterRole.BOUND}
         voters = (name for name in majorities if roles.get(name) is ParameterRole.SYMBOLS or name in numbered)
@@ -110,7 +108,7 @@ class Bounds:
         rounds = round_bound(program, [name for name, role in roles.items() if role is ParameterRole.BOUND])
         sources = [name for name in indirect if roles[name] is ParameterRole.BOUND]
         own = without_derived(type(protocol), protocol.parameters)
-        reasons = explain_fixed(program, indirect)
+        reasons = {name: parameters[name].fixed_because for name in roles if parameters[name].fixed_because}
         reasons |= {name: FIXED_BY_FAULTS for name in found if name not in byzantine}
         reasons |= dict.fromkeys(pinned, "pinned")
         bounds = cls(
@@ -130,7 +128,7 @@ class Bounds:
             item_counts=item_count_bounds(program),
             byzantine=byzantine,
             literals=literal_bounds(program),
-            times=time_constants(program),
+            times=parameters.times,
             reasons=reasons,
             pinned=pinned,
         )

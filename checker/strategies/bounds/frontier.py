@@ -17,9 +17,7 @@ from functools import partial
 from ....models.language.parameters import without_derived
 from ...core import ANY, SearchResult
 from ...core.runs import Frontier, Scope
-from ...parameters.roles import (
-    ParameterRole,
-)
+from ...parameters import ParameterRole
 from ...parameters.uses import Use
 from .adjust import increase
 from .facts import Bounds

@@ -8,7 +8,8 @@ from ....models.language import Protocol
 from ....models.language.parameters import dependent_parameters
 from ....models.language.protocol import try_parameters
 from ... import ir
-from ...parameters.roles import ParameterRole, byzantine_thresholds, classify_parameters, indirect_bounds
+from ...parameters import ParameterRole, describe_parameters
+from ...parameters.roles import indirect_bounds
 from ...parameters.uses import ParameterUses
 
 
@@ -17,9 +18,9 @@ def list_indirect_bounds(program: ir.Program, protocol: Protocol, uses: Paramete
     candidates = indirect_bounds(program, uses)
     if not candidates:
         return []
-    roles = classify_parameters(program, candidates)
+    roles = describe_parameters(program, candidates).roles
     pruning = uses.only_pruning(deadlock=False)
-    raisable = set(byzantine_thresholds(program))
+    raisable = set(describe_parameters(program).byzantine)
     for name, role in roles.items():
         if role is ParameterRole.CLUSTER or (role is not ParameterRole.RULE and name in pruning):
             raisable.add(name)

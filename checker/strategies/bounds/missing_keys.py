@@ -20,7 +20,7 @@ from ...core import ModelFailed
 from ...frontend import compile_model
 from ...ir.type_bounds import own_nodes
 from ...loading.excess import with_excess
-from ...parameters.kinds import find_parameter_kinds
+from ...parameters import describe_parameters
 from ...parameters.reads import ParameterReads
 from ...semantics import Outcome, State, System
 from .overrun_experiments import find_overrun, find_stop_at_lower_value
@@ -33,7 +33,7 @@ def list_missing_keys(protocol: Protocol, names: Collection[str], error: ModelEr
     trace, program = error.found, compile_model(protocol)
     measured = ParameterReads(program).as_capacity(own_nodes(program.functions.values()))
     measured |= source_parameters(program.cls, measured)
-    capacities = {NETWORK, *find_parameter_kinds(program).enforced, *measured}
+    capacities = {NETWORK, *describe_parameters(program).enforced, *measured}
     missing = set()
     for name in set(names) - capacities:
         overrun = find_overrun(trace, name)

@@ -35,8 +35,8 @@ from ... import ir
 from ...core.results.excess import find_outgrown_specification, warn_of_overrun
 from ...definitions.compiled import source_name
 from ...frontend import compile_model
+from ...parameters import describe_parameters
 from ...parameters.flow import Located, ParameterFlow
-from ...parameters.kinds import find_parameter_kinds
 from ...semantics import Kind, Step, System
 from .overrun_experiments import NEEDS_EVERY_STEP, fails_at_higher_value, find_overrun, find_stop_at_lower_value
 
@@ -79,7 +79,7 @@ def rests_on_enforced(protocol: Protocol, names: Collection[str], trace: Trace |
     """
     if is_external(protocol):  # only the nodes' code could tell
         return False
-    enforced = {*find_parameter_kinds(compile_model(protocol)).enforced, NETWORK}
+    enforced = {*describe_parameters(compile_model(protocol)).enforced, NETWORK}
     if enforced.issuperset(names) or trace is None:
         return enforced.issuperset(names)
     exceeded = {name for name in set(names) - {NETWORK} if find_overrun(trace, name) is not None}
@@ -96,7 +96,7 @@ class _Run:
         self._flow = ParameterFlow(program, name)
         self.related = self._flow.names
         """The parameters that need the room together, because one is derived from another."""
-        self._is_limit = name in find_parameter_kinds(program).limits
+        self._is_limit = name in describe_parameters(program).limits
         steps = [_find_functions(program, moment.step) for moment in trace.moments]
         self._earlier = steps[:overrun]
         self._exceeding = steps[overrun]

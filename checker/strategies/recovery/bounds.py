@@ -7,9 +7,9 @@ from ....models.language.limits import declared_limits
 from ....models.language.parameters import source_parameters
 from ...ir import Broadcast, Program, Send
 from ...ir.callgraph import walk_reachable
-from ...parameters.kinds import find_parameter_kinds
-from ...parameters.roles import ParameterRole, byzantine_thresholds, counter_bounds, time_constants
+from ...parameters import ParameterRole, describe_parameters
 from ...parameters.stored_bounds import find_stored_bounds
+from ...parameters.subjects import counter_bounds
 from ...parameters.uses import IN_STEPS
 from ...semantics.recovery import RecoveryBounds
 from ..bounds.facts import Bounds
@@ -22,25 +22,25 @@ def recovery_bounds(program: Program, protocol: Protocol) -> RecoveryBounds:
     clusters = {cluster.name for cluster in program.clusters}
     limiting = uses.limiting_steps({use.subject for use in uses.all} - set(program.histories)) - clusters
     symbols = frozenset(name for name in bounds.raisable if bounds.roles[name] is ParameterRole.SYMBOLS)
-    kinds = find_parameter_kinds(program)
-    limits = source_parameters(program.cls, kinds.limits) - clusters - kinds.search_bounds
+    table = describe_parameters(program)
+    limits = source_parameters(program.cls, table.limits) - clusters - table.search_bounds
     raisable = set(bounds.raisable) - set(bounds.clusters) - symbols - limits
-    thresholds = byzantine_thresholds(program)
-    silent = limiting.intersection(bounds.roles) - set(bounds.followers) - thresholds - time_constants(program)
+    thresholds = table.byzantine
+    silent = limiting.intersection(bounds.roles) - set(bounds.followers) - thresholds - table.times
     silent -= declared_limits(program.cls)
     dependent = (use for use in uses.all if use.counted_as in (*clusters, *bounds.followers, *limits))
     behind = frozenset((use.counted_as, use.parameter) for use in dependent if use.parameter in raisable)
-    counters = silent & raisable & (counter_bounds(program) | kinds.search_bounds)
+    counters = silent & raisable & (counter_bounds(program) | table.search_bounds)
     stored = find_stored_bounds(program)
     on_senders = silent & (uses.used_as(IN_STEPS, _list_sending_actions(program)) | stored.parameters)
     yielding = (
         frozenset(raisable.intersection(bounds.raisable_for_constraints))
         - limiting
-        - kinds.enforced
+        - table.enforced
         - stored.parameters
     )
     return RecoveryBounds(
-        silent, counters, symbols - limits, behind, thresholds, on_senders, stored, limits, kinds.enforced, yielding
+        silent, counters, symbols - limits, behind, thresholds, on_senders, stored, limits, table.enforced, yielding
     )
 
 

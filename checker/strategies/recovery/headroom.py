@@ -12,7 +12,7 @@ from dataclasses import replace
 from ....models.language.diagnostics import Code, Diagnostic, FailingRun
 from ....traces import Trace
 from ...core.results.excess import advise_on_kind
-from ...parameters.kinds import find_parameter_kinds
+from ...parameters import describe_parameters
 from .runs import Checked, GoalRunner, Reliance
 
 
@@ -31,7 +31,7 @@ def warn_of_headroom(runner: GoalRunner, runs: Sequence[Checked]) -> Iterator[Di
         yield _warn(FailingRun(finding, remedy, name, _first_trace(name, silencing)), "timer")
     raising = [run.needed for run in runs]
     raised = {bound for reliance in raising for bound in reliance.names}
-    if needed := sorted(raised - find_parameter_kinds(runner.query.program).search_bounds):
+    if needed := sorted(raised - describe_parameters(runner.query.program).search_bounds):
         finding = f"some states reached {name} only with a higher {' or '.join(needed)}"
         remedy = advise_on_kind(runner.query.protocol, needed)
         yield _warn(FailingRun(finding, remedy, name, _first_trace(name, raising)), ",".join(needed))

@@ -30,7 +30,7 @@ from ...core.stored_state import StoredState
 from ...engines.native.walks.linking import WALK_KERNELS
 from ...engines.native.walks.simulation import NativeWalker
 from ...engines.reference import Walker
-from ...parameters.kinds import find_parameter_kinds
+from ...parameters import describe_parameters
 from ...runtime.meter import charge, measuring
 from ...semantics import PropertyFailed, State, System
 from ...semantics.recovery import RecoveryChecker, RecoveryScope, Undecided
@@ -163,7 +163,7 @@ class GoalRunner:
             partial(self._is_spent, run),
             Patience(self._seconds_for_undecided(run)),
             is_sample=isinstance(run, Walks),
-            search_bounds=find_parameter_kinds(self.query.program).search_bounds,
+            search_bounds=describe_parameters(self.query.program).search_bounds,
             is_repetition=run.earlier_work > 0,
         )
         outcome = self._find_stuck(run, problem, options, detector)

@@ -20,7 +20,7 @@ from ...core.labelled_graph import GOAL, OUTSIDE, PRUNED, LabelledGraph
 from ...ir import Order, walk
 from ...ir.callgraph import fields_read, reachable_functions
 from ...ir.type_bounds import parameters_read
-from ...parameters.kinds import find_parameter_kinds
+from ...parameters import describe_parameters
 from ...parameters.stored_bounds import find_stored_bounds
 from ...semantics import Cut, Outcome, PropertyFailed, State, Step, System
 from ...semantics.raised_states import NotExtendable, RaisedStates
@@ -165,7 +165,7 @@ class BeyondBounds:
     def _list_guarded_counters(self) -> frozenset[str]:
         """Return the fields that a raised parameter stops through a guard. Their types need not name it."""
         program = self._program
-        raised = find_parameter_kinds(program).run_lengths.intersection(self._names)
+        raised = describe_parameters(program).run_lengths.intersection(self._names)
         comparisons = (node for node in walk(*reachable_functions(program, *program.steps)) if isinstance(node, Order))
         return fields_read(program, *(node for node in comparisons if raised & parameters_read([node])))
 

@@ -30,8 +30,7 @@ from ...engines.native.base.memory import RegionAllocator
 from ...engines.native.cycles.extended_graph import ExtendedGraph
 from ...engines.native.cycles.search import CycleSearch, LassoPath, Pattern
 from ...ir import Program
-from ...parameters.kinds import find_parameter_kinds
-from ...parameters.roles import ParameterRole, byzantine_thresholds, time_constants
+from ...parameters import ParameterRole, describe_parameters
 from ...parameters.uses import Use
 from ...semantics import Step
 from ...semantics.temporal import Atom
@@ -117,10 +116,10 @@ class FormulaChecker:
 
     def _add_ending_bounds(self, verdict: FormulaVerdict, goal: Atom, pattern: Pattern) -> FormulaVerdict:
         """Add the bounds that end a loop by disabling a step, if the loop may otherwise violate the formula."""
-        kinds = find_parameter_kinds(self._program)
+        table = describe_parameters(self._program)
         uses = self._bounds.uses
-        guarding = uses.used_as([Use.GUARD]) & (kinds.enforced | kinds.search_bounds)
-        bounds = self._bounds_among(self._limiting) | (self._limiting & (guarding | kinds.run_lengths))
+        guarding = uses.used_as([Use.GUARD]) & (table.enforced | table.search_bounds)
+        bounds = self._bounds_among(self._limiting) | (self._limiting & (guarding | table.run_lengths))
         if not (bounds and self._follows):
             return verdict
         pending = list(self._cycles.pending_nodes(pattern))
@@ -144,8 +143,8 @@ class FormulaChecker:
 
         A loop beyond it then joins the steps of two different systems, and is a run of neither.
         """
-        kinds = find_parameter_kinds(self._program)
-        if name in kinds.search_bounds | kinds.run_lengths or name not in self._bounds.uses.used_as([Use.MAP_KEY]):
+        table = describe_parameters(self._program)
+        if name in table.search_bounds | table.run_lengths or name not in self._bounds.uses.used_as([Use.MAP_KEY]):
             return False
         beyond = self._view([name])
         edges = ((node, step, target) for node in nodes for step, target in beyond.edges(node))
@@ -244,8 +243,8 @@ class FormulaChecker:
 
     def _integers(self, names: Iterable[str]) -> frozenset[str]:
         roles = self._bounds.roles
-        names = set(names) - byzantine_thresholds(self._program) - time_constants(self._program)
-        names -= find_parameter_kinds(self._program).limits
+        parameters = describe_parameters(self._program)
+        names = set(names) - parameters.byzantine - parameters.times - parameters.limits
         return frozenset(name for name in names if roles.get(name, ParameterRole.CLUSTER) is not ParameterRole.CLUSTER)
 
     def _bounds_among(self, names: frozenset[str]) -> frozenset[str]:

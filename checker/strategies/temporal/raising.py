@@ -16,7 +16,7 @@ from ...core import LimitExceeded, Limits, Parameters, SearchResult, Stop, StopR
 from ...core.results.verdict import restate
 from ...core.run_kinds import Purpose, SearchKind
 from ...core.runs import Outcome, Run, Search
-from ...parameters.roles import ParameterRole
+from ...parameters import ParameterRole
 from ...runtime.deadline import Deadline
 from ..bounds import adjust
 from ..bounds.facts import Bounds

@@ -14,7 +14,7 @@ from ....traces.stored.states import decode_state, encode_state
 from ...frontend.declarations.source import SourceIndex
 from ...ir import Function, Parameter, Program, walk
 from ...ir.callgraph import fields_read, reachable_functions
-from ...parameters.roles import protocol_constants
+from ...parameters import describe_parameters
 from ...semantics import Outcome, PropertyFailed, State, System
 from ...semantics.timers.timing import is_generated_file
 
@@ -59,7 +59,7 @@ def is_fixed_through_shared_code(recording: Recording, program: Program) -> bool
     ]
     own = list(reachable_functions(program, *(recorded.function for recorded in declared)))
     steps = list(reachable_functions(program, *program.steps))
-    constants = protocol_constants(program)
+    constants = describe_parameters(program).constants
 
     def list_parts(functions: Sequence[Function]) -> set[object]:
         read = {node.name for node in walk(*functions) if isinstance(node, Parameter)}

@@ -24,8 +24,7 @@ from ...frontend import compile_model
 from ...loading.excess import ROOMS, with_excess, with_named_excess
 from ...loading.trace_matching import with_recorded_proofs
 from ...nodes.lifetime import closing_nodes
-from ...parameters.kinds import find_parameter_kinds
-from ...parameters.roles import ParameterRole, classify_parameters, protocol_constants
+from ...parameters import ParameterRole, describe_parameters
 from ...reduction.abstraction import with_capacity
 from ...semantics import System
 from ..bounds.overruns import excuse_partial_room
@@ -96,7 +95,8 @@ def list_constants(protocol: Protocol) -> dict[str, object]:
     if is_external(protocol):
         return {}
     program = compile_model(protocol)
-    names = protocol_constants(program) - find_parameter_kinds(program).run_lengths - protocol._clusters.keys()
+    parameters = describe_parameters(program)
+    names = parameters.constants - parameters.run_lengths - protocol._clusters.keys()
     values = without_derived(type(protocol), protocol.parameters)
     return {name: value for name, value in values.items() if name in names}
 
@@ -143,29 +143,27 @@ def _replay_on(recording: Recording, protocol: Protocol, given: Container[str]) 
         return replayed
     program = compile_model(protocol)
     bounds = recovery_bounds(program, protocol) if recording.header.kind == "stuck" else None
-    kinds = find_parameter_kinds(program)
-    roles = classify_parameters(program)
-    pruning = (ParameterRole.CAPACITY, ParameterRole.BOUND)
-    raisable = [name for name, role in roles.items() if role in pruning and name not in given]
-    raisable = [name for name in raisable if name not in kinds.limits]
+    table = describe_parameters(program)
+    pruning = table.with_role(ParameterRole.CAPACITY, ParameterRole.BOUND)
+    raisable = [name for name in pruning if name not in given and name not in table.limits]
 
     def attempt(instance: Protocol) -> Replayed:
         return follow(recording, System(instance), bounds, detours=True)
 
-    replayed = _raise_bounds(attempt, protocol, set(raisable) - kinds.doubtful)
+    replayed = _raise_bounds(attempt, protocol, set(raisable) - table.doubtful)
     tight = replayed.cut_by or replayed.tight_bound
     excuse = None
-    if tight in kinds.doubtful:
+    if tight in table.doubtful:
         replayed = _raise_bounds(attempt, protocol, raisable)
-    if tight in kinds.doubtful and replayed.outcome is not Replay.REPRODUCED:
+    if tight in table.doubtful and replayed.outcome is not Replay.REPRODUCED:
         beyond = _replay_beyond(recording, protocol, tight, given)
         if beyond and beyond.outcome is Replay.REPRODUCED and beyond.trace:
             excuse = excuse_partial_room(protocol, [tight], beyond.trace)
         if excuse:
             replayed = replace(replayed, warnings=(*replayed.warnings, excuse.warning))
-            if replayed.cut_by in kinds.limits:  # a limit is never raised, so no update could make the trace fit
+            if replayed.cut_by in table.limits:  # a limit is never raised, so no update could make the trace fit
                 replayed = replace(replayed, outcome=Replay.FIXED, cut_by="")
-        elif beyond and (beyond.outcome is Replay.REPRODUCED or replayed.cut_by in kinds.limits):
+        elif beyond and (beyond.outcome is Replay.REPRODUCED or replayed.cut_by in table.limits):
             return beyond
         if beyond is None and replayed.outcome is Replay.FIXED and tight in replayed.raised:
             warning = warn_beyond(protocol, [tight], "the trace cannot be replayed, so it had a higher value")

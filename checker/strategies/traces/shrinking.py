@@ -32,7 +32,7 @@ from ...core.runs import covers
 from ...core.stages import EXPLAINING, SHRINKING, reporting_stages, stage
 from ...frontend import compile_model
 from ...nodes.lifetime import asking_until, closing_nodes
-from ...parameters.roles import ParameterRole
+from ...parameters import ParameterRole
 from ...runtime.cache import caching_on_disk
 from ...runtime.meter import allowing, check_allowance
 from ...semantics import System

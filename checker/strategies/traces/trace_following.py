@@ -16,8 +16,7 @@ from ....traces.replaying.updating.translation import Translation, rename_title
 from ....traces.stored.steps import title_of
 from ...definitions.stored import list_recorded_steps, match_step_code
 from ...frontend import compile_model
-from ...parameters.kinds import find_parameter_kinds
-from ...parameters.roles import ParameterRole, classify_parameters
+from ...parameters import ParameterRole, describe_parameters
 from ...semantics import System
 from ...semantics.properties import properties
 from .name_search import Attempt, NameSearch, Suggested
@@ -86,9 +85,9 @@ class TraceFollower:
         """Raise the bounds that keep steps from their effects, such as that of a new client's requests."""
         protocol = best.system.protocol
         program = compile_model(protocol)
-        pruning = (ParameterRole.CAPACITY, ParameterRole.BOUND)
-        raisable = {name for name, role in classify_parameters(program).items() if role in pruning}
-        raisable -= {*self.parameters, *find_parameter_kinds(program).limits}
+        parameters = describe_parameters(program)
+        raisable = set(parameters.with_role(ParameterRole.CAPACITY, ParameterRole.BOUND))
+        raisable -= {*self.parameters, *parameters.limits}
         useless: set[str] = set()
         for _ in range(MAX_BOUND_INCREASES):
             bound = min((best.followed.cut_by & raisable) - useless, default=None)

@@ -29,7 +29,7 @@ from ...core import (
 )
 from ...core.results.fault_model import fault_titles
 from ...core.results.vacuity import ALL_VACUOUS, MAX_INCREASE, describe_idle, describe_vacuous
-from ...parameters.roles import message_only_bounds
+from ...parameters.subjects import message_only_bounds
 from ...semantics import PropertyEvaluator, State, System
 from ...semantics.recovery.predicates import GoalPredicates
 from ..problem import CompiledProblem

@@ -23,7 +23,7 @@ from ....traces.display.model_values import format_bounds
 from ...definitions.declarations import walk_domain
 from ...definitions.parts import rename, split_name
 from ...ir.callgraph import walk_reachable
-from ...parameters.kinds import ParameterKind
+from ...parameters import ParameterKind
 from ...parameters.reads import ParameterReads
 from ...semantics import domains as d
 from .limits import START, Limit, list_domains

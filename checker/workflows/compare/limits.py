@@ -14,7 +14,7 @@ from ... import ir
 from ...definitions.declarations import list_choices, list_fields, walk_domain
 from ...definitions.parts import Renames, make_name, rename
 from ...ir.type_bounds import parameters_read
-from ...parameters.kinds import ParameterKind
+from ...parameters import ParameterKind
 from ...semantics import domains as d
 from ...semantics.instance import Instance
 from ...semantics.shape import Shape

@@ -8,7 +8,7 @@ from typing import NamedTuple
 from ....models.language.limits import declared_limits
 from ....models.language.memo import unchanging_models
 from ...definitions.model import Definitions
-from ...parameters.kinds import ParameterKind, find_parameter_kinds
+from ...parameters import ParameterKind, describe_parameters
 from ...semantics import System
 from ...semantics.instance import Instance
 from .version import Version, list_design_parameters
@@ -36,9 +36,9 @@ class Side(NamedTuple):
             design = list_design_parameters(type(protocol))
             kinds = dict.fromkeys(declared_limits(type(protocol)), ParameterKind.DECLARED_LIMIT)
             if definitions.program:
-                found = find_parameter_kinds(definitions.program)
+                found = describe_parameters(definitions.program)
                 design -= found.run_lengths
-                kinds.update(found.by_name)
+                kinds.update(found.kinds)
             bounds = {name: value for name, value in declared.items() if type(value) is int and name not in design}
             system = System(protocol) if definitions.program else None
             return cls(version, definitions, system or Instance(protocol), system, bounds, kinds)

@@ -18,7 +18,7 @@ from ...frontend import ModelErrors, compile_model
 from ...loading.importing import ModuleScope
 from ...loading.model import WITH, LoadedModel, load
 from ...loading.parameters import defaults, instantiate_model
-from ...parameters.roles import ParameterRole, classify_parameters, protocol_constants
+from ...parameters import ParameterRole, describe_parameters
 from ...semantics.retransmissions import takes_retransmissions, with_retransmissions
 from ...strategies.bounds.facts import Bounds
 from .encoding import encode_value
@@ -49,8 +49,8 @@ def list_design_parameters(model: type[Protocol]) -> set[str]:
     if is_external(model):
         return {name for name, value in model._defaults.items() if parameter_type(value) is not int}
     program = compile_model(model)
-    roles = classify_parameters(program)
-    names = protocol_constants(program)
+    parameters = describe_parameters(program)
+    roles, names = parameters.roles, set(parameters.constants)
     for function in recovery_functions([model, *cluster_classes(model).values()]):
         read = {name for code in nested_code(function.__code__) for name in code.co_names if name in model._defaults}
         names.update(name for name in read if roles.get(name, ParameterRole.RULE) is ParameterRole.RULE)

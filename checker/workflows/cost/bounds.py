@@ -12,7 +12,8 @@ from ...ir.callgraph import reachable_functions
 from ...ir.expressions import Parameter
 from ...ir.program import Program
 from ...ir.walk import walk
-from ...parameters.roles import ParameterRole, byzantine_thresholds, classify_parameters, history_only_bounds
+from ...parameters import ParameterRole, describe_parameters
+from ...parameters.subjects import history_only_bounds
 from ...semantics import State, System
 
 AMPLE_CAPACITY = 1000
@@ -34,19 +35,18 @@ class CostBounds:
         program = compile_model(protocol)
         self._protocol = protocol
         self.asymmetric = program.asymmetric
-        self._roles = {name: role for name, role in classify_parameters(program).items() if name not in fixed}
+        parameters = describe_parameters(program)
+        self._roles = {name: role for name, role in parameters.roles.items() if name not in fixed}
         counted = history_only_bounds(program) & self._roles.keys()
         self._raised = [
             name for name, role in self._roles.items() if role is ParameterRole.BOUND and name not in counted
         ]
         self._least = {name: _BASE_VALUES[role] for name, role in self._roles.items() if role in _BASE_VALUES}
         crashes = {name for fault in program.faults if isinstance(fault, Crash) for name in names_in(fault.times)}
-        crashes -= byzantine_thresholds(program)
+        crashes -= parameters.byzantine
         self._counted = counted | (crashes & self._roles.keys())
-        self._bounds = [name for name, role in classify_parameters(program).items() if role is ParameterRole.BOUND]
-        self._capacities = [
-            name for name, role in classify_parameters(program).items() if role is ParameterRole.CAPACITY
-        ]
+        self._bounds = parameters.with_role(ParameterRole.BOUND)
+        self._capacities = parameters.with_role(ParameterRole.CAPACITY)
         self._widened = [
             name for name in (*self._bounds, *sorted(crashes)) if name not in _find_semantic_parameters(program)
         ]

@@ -29,7 +29,7 @@ from ....traces.export.text import annotate_steps, format_reason_lines
 from ....traces.export.viewer_data import build_viewer_data
 from ....traces.stored.evidence import encode_step_in, find_evidence
 from ...frontend import compile_model
-from ...parameters.roles import ParameterRole, classify_parameters
+from ...parameters import ParameterRole, describe_parameters
 from ...semantics import Cut, Outcome, PropertyFailed, State, Step, StepFailed, System, Tried
 from ...strategies.traces.replay import MAX_BOUND_INCREASES
 from ...strategies.traces.replay import replay as replay_with_room
@@ -177,9 +177,7 @@ def _raise_capacities(protocol: Protocol, names: Iterable[str]) -> Protocol:
 
 def _find_capacity_parameters(protocol: Protocol) -> tuple[str, ...]:
     """Return the parameters that limit the number of messages in flight."""
-    return tuple(
-        name for name, role in classify_parameters(compile_model(protocol)).items() if role is ParameterRole.CAPACITY
-    )
+    return tuple(describe_parameters(compile_model(protocol)).with_role(ParameterRole.CAPACITY))
 
 
 def _strip_violation(source: Source) -> Recording:

@@ -10,7 +10,7 @@ from typing import Any
 from .....models.language import ModelError, Protocol
 from .....models.language.parameters import without_derived
 from .....models.language.protocol import try_parameters
-from ....parameters.roles import ParameterRole, classify_parameters
+from ....parameters import ParameterRole, describe_parameters
 from ....semantics import State, System
 from ....semantics.steps import DUPLICATE
 from ..context import EncodingContext
@@ -125,5 +125,5 @@ def _enlarge_parameters(context: EncodingContext, protocol: Protocol, more: int)
     A budget of no faults would hide every counterexample that needs one.
     """
     names = context.free.intersection(without_derived(type(protocol), protocol.parameters)) - context.sizes
-    faults = {name for name, role in classify_parameters(context.program).items() if role in _FAULT_BUDGETS}
+    faults = describe_parameters(context.program).with_role(*_FAULT_BUDGETS)
     return {name: max(protocol.parameters[name] + more, int(name in faults)) for name in names}

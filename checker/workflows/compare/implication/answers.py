@@ -12,7 +12,7 @@ from .....models.language.parameters import without_derived
 from .....models.language.protocol import try_parameters
 from ....definitions.model import Key
 from ....definitions.parts import Renames, rename
-from ....parameters.kinds import find_parameter_kinds
+from ....parameters import describe_parameters
 from ..encoding import encode_value
 from ..side import Side
 from ..steps.edits import Aspect, StepEdit
@@ -93,9 +93,9 @@ class Implications:
         old, new = self._base.definitions.program, self._candidate.definitions.program
         assert old is not None
         assert new is not None
-        before, now = find_parameter_kinds(old), find_parameter_kinds(new)
+        before, now = describe_parameters(old), describe_parameters(new)
         names = {rename(self._renames, "parameter", name) for name in before.doubtful | before.limits}
-        return sorted(now.doubtful | now.limits | (names & now.by_name.keys()))
+        return sorted(now.doubtful | now.limits | (names & now.kinds.keys()))
 
     @cached_property
     def _decider(self) -> Decider:

@@ -20,7 +20,7 @@ from ....engines.symbolic.deadline import LimitReached, Work, limited
 from ....engines.symbolic.solving.queries import BASE_RLIMIT, Sat, SolverResult, solve_once
 from ....engines.symbolic.system.states import with_plain_network
 from ....ir.callgraph import NETWORK_READS, walk_reachable
-from ....parameters.roles import ParameterRole, classify_parameters
+from ....parameters import ParameterRole, describe_parameters
 from ....strategies.auto_bounds.templates import HIGH, BoundTemplate, lower_until_cheap, resolve
 from ....strategies.bounds import adjust
 from ....strategies.bounds.facts import Bounds
@@ -128,8 +128,7 @@ class Instances:
         """Do as `prove`, on states that have the `room`."""
         program = self.room.widen(with_plain_network(program))
         near, far = (dict.fromkeys(sorted(self.room.names), amount) for amount in (NEAR_ROOM, FAR_ROOM))
-        roles = classify_parameters(self._program)
-        ranges = frozenset(name for name, role in roles.items() if role in _LIFTED_ROLES)
+        ranges = frozenset(describe_parameters(self._program).with_role(*_LIFTED_ROLES))
         kept = ranges & _list_needed_bounds(program, code)
         with limited(PROOF_WORK):
             for parameters in self._sizes:
@@ -162,13 +161,12 @@ class Instances:
     def _prove_at_all_sizes(self, program: ir.Program, code: Sequence[ir.Function], question: Question) -> None:
         for parameters in self._sizes:
             self._prove_bounded(program, parameters, question)
-        roles = classify_parameters(self._program)
         if isinstance(program.network, Fifo) and any(
             isinstance(node, NETWORK_READS) for node in walk_reachable(program, *code)
         ):
-            capacities = [name for name, role in roles.items() if role is ParameterRole.CAPACITY]
+            capacities = describe_parameters(self._program).with_role(ParameterRole.CAPACITY)
             self.bounded |= {name: self._protocol.parameters[name] for name in capacities}
-        ranges = frozenset(name for name, role in roles.items() if role in _LIFTED_ROLES)
+        ranges = frozenset(describe_parameters(self._program).with_role(*_LIFTED_ROLES))
         kept = ranges & _list_needed_bounds(program, code)
         for parameters in self._sizes:
             answer = Sat.UNKNOWN

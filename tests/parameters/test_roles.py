@@ -5,7 +5,7 @@ from typing import Annotated
 import pytest
 
 from quorate.checker.frontend import compile_model
-from quorate.checker.parameters.roles import ParameterRole, classify_parameters
+from quorate.checker.parameters import ParameterRole, describe_parameters
 from quorate.models.classic.chang_roberts import ChangRoberts
 from quorate.models.language import AtMost, Cluster, Process, Protocol, Range, Size, action, cluster, require, shared
 
@@ -68,9 +68,14 @@ class Queue(Log):
 
 @pytest.mark.parametrize("model", [Window, Semaphore, Queue])
 def test_capacity_that_the_protocol_enforces_is_a_constant(model):
-    assert classify_parameters(compile_model(model)) == {"limit": ParameterRole.RULE, "nodes": ParameterRole.CLUSTER}
+    assert describe_parameters(compile_model(model)).roles == {
+        "limit": ParameterRole.RULE,
+        "nodes": ParameterRole.CLUSTER,
+    }
 
 
 @pytest.mark.parametrize("model", [Budget, SizedWindow, Overflowing, Log, ChangRoberts])
 def test_limit_on_the_size_of_an_instance_is_a_bound(model):
-    assert set(classify_parameters(compile_model(model)).values()) - {ParameterRole.CLUSTER} == {ParameterRole.BOUND}
+    assert set(describe_parameters(compile_model(model)).roles.values()) - {ParameterRole.CLUSTER} == {
+        ParameterRole.BOUND
+    }
