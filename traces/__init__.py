@@ -8,10 +8,9 @@ from .errors import TraceError
 from .explanation.why import explain
 from .export import EXPORTERS
 from .moments import ASSUMED, Moment, Reason
-from .replaying.migration import retrace
 from .replaying.network_usage import needs
 from .replaying.outcome import Replay, Replayed, stale
-from .replaying.replay import replay
+from .replaying.replay import replay, retrace
 from .replaying.verify import DoesNotReplay, verify
 from .replaying.violations import explained
 from .stored.decoding import read

@@ -114,7 +114,7 @@ def _original_arguments(context: click.Context, param: click.Parameter) -> Itera
     if context.get_parameter_source(param.name or "") is not ParameterSource.COMMANDLINE:
         return
     given = context.meta[_RAW_ARGUMENTS][param.name]
-    values = given if isinstance(given, list) else [given]
+    values = given if isinstance(given, list | tuple) else [given]
     for value in values:
         if isinstance(param, click.Option):
             is_negated = param.secondary_opts and not value  # such as --no-infer

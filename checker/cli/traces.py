@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import shlex
-from collections.abc import Collection, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, replace
 from pathlib import Path
@@ -16,7 +16,6 @@ from ...traces import Recording, Replay, name_of, open_recording
 from ...traces.display.model_values import pluralise
 from ...traces.stored.files import write_recording
 from .. import Refound, refind
-from ..loading.importing import ModuleScope
 from ..loading.model import LoadedModel
 from ..loading.model_errors import relativize_error
 from ..loading.trace_matching import with_recorded_proofs
@@ -24,12 +23,11 @@ from ..reporting.console import print_stderr, print_stdout
 from ..reporting.trace_files import find_free_path, save_as
 from ..reporting.wrapping import fit_terminal
 from ..runtime.exit_status import ExitStatus
-from ..workflows.ci.model_history import ModelHistory
 from ..workflows.ci.next_steps import as_argument
 from ..workflows.ci.stops import read_expected_steps, read_stops, replace_trace
 from ..workflows.saved_traces import ModelResolver, TracePath, UnrelatedTrace, find_trace_files, read_saved_trace
 from . import options
-from .command import Subcommand
+from .command import Subcommand, current_command_line
 
 
 @click.group("traces")
@@ -81,11 +79,7 @@ def update(
     Each step is followed by its effects. A file is replaced only by a trace with the recorded effects, or by one that
     shows its violation today. The exit status is 2 if a trace is invalid or cannot be updated, and 0 otherwise.
     """
-    # Older versions of the model are loaded too, and have modules of the same names.
-    imported = ModuleScope()
-    with imported.activate():
-        models = ModelResolver(model, candidates, parameters, node)
-    updater = _Updater(models, imported, ModelHistory(model, candidates) if model else None, renames, removed)
+    updater = _Updater(ModelResolver(model, candidates, parameters, node), renames, removed)
     statuses = {updater.update(file) for file in find_trace_files(traces)}
     raise click.exceptions.Exit(
         ExitStatus.HOLDS if statuses <= {ExitStatus.HOLDS, None} != {None} else ExitStatus.ERROR
@@ -95,8 +89,6 @@ def update(
 @dataclass(frozen=True)
 class _Updater:
     models: ModelResolver
-    imported: ModuleScope
-    history: ModelHistory | None
     renames: Mapping[str, str]
     removed: Sequence[str]
 
@@ -115,11 +107,7 @@ class _Updater:
     def _migrate(self, file: TracePath) -> tuple[ExitStatus, str]:
         """Raises: `ModelError`, `UnrelatedTrace`."""
         recording = read_saved_trace(file.path)
-        migration = self._refind(file, recording, ())
-        # Most traces are current, and Git takes a compilation for each commit.
-        is_outdated = migration.problem or migration.rewritten
-        if is_outdated and self.history and (suggested := self.history.find_renames(file.path)):
-            migration = self._refind(file, recording, suggested)
+        migration = self._refind(file, recording)
         if migration.problem:
             lines = _describe_failure(migration)
         elif migration.rewritten:
@@ -133,7 +121,10 @@ class _Updater:
             saved = save_as(file.path.parent, name_of(added), migration.additional)
             lines.append(f"  other steps violate {added.header.violated}, perhaps by another bug; they are in {saved}")
         if migration.problem:
-            return ExitStatus.ERROR, "\n".join([*lines, f"  {_advise_on_failure(migration, file.path)}"])
+            lines.append(f"  {_advise_on_failure(migration, file.path)}")
+            if migration.proposed:
+                lines.append(f"  {_ask_for_renames(migration.proposed)}")
+            return ExitStatus.ERROR, "\n".join(lines)
         return ExitStatus.HOLDS, "\n".join(lines)
 
     def _replace(self, path: Path, recording: Recording, migration: Refound) -> Path:
@@ -146,22 +137,20 @@ class _Updater:
         replace_trace(path, new, migration.rewritten, migration.possible_steps, keeps_stop=keeps_stop)
         return new
 
-    def _refind(self, file: TracePath, recording: Recording, suggested: Collection[tuple[str, str]]) -> Refound:
+    def _refind(self, file: TracePath, recording: Recording) -> Refound:
         possible_steps, was_fixed = None, False
         with suppress(ModelError):  # the next replay reports an invalid record
             possible_steps, was_fixed = read_expected_steps(file.path), bool(read_stops(file.path))
-        with self.imported.activate():
-            loaded = self.models.model_among(recording)[0] if file.among else self.models.model(recording)
-            migration = refind(
-                recording,
-                with_recorded_proofs(loaded.model, recording),
-                self.models.given(recording, loaded),
-                renames=self.renames,
-                removed=self.removed,
-                suggested=suggested,
-                possible_steps=possible_steps,
-                was_fixed=was_fixed,
-            )
+        loaded = self.models.model_among(recording)[0] if file.among else self.models.model(recording)
+        migration = refind(
+            recording,
+            with_recorded_proofs(loaded.model, recording),
+            self.models.given(recording, loaded),
+            renames=self.renames,
+            removed=self.removed,
+            possible_steps=possible_steps,
+            was_fixed=was_fixed,
+        )
         if migration.additional:
             return replace(migration, additional=_attribute(migration.additional, loaded))
         if migration.found is not None and migration.rewritten:
@@ -197,6 +186,12 @@ def _advise_on_failure(migration: Refound, path: Path) -> str:
         f"{advice}otherwise undo the fix and run this again; remove the file if the trace no longer applies, or if it "
         "fails without the fix too and a check has saved a new one"
     )
+
+
+def _ask_for_renames(proposed: Mapping[str, str]) -> str:
+    question = " and ".join(f"{old} is now {new}" for old, new in proposed.items())
+    words = [word for old, new in proposed.items() for word in ("--rename", f"{old}={new}")]
+    return f"if {question}, run: {current_command_line(without=())} {shlex.join(words)}"
 
 
 def _summary_lines(migration: Refound, old: Recording) -> list[str]:

@@ -94,7 +94,7 @@ def test_a_hook_in_a_linked_worktree_reads_the_history_of_a_trace(quorate, folde
     assert "proved to say no less" in " ".join((folder / "said").read_text().split())
 
 
-def test_signed_commits_show_the_new_name_of_a_step(quorate):
+def test_signed_commits_show_the_old_property_of_a_trace(quorate):
     save_and_fix(quorate, MODEL, BUG)
     # Git prints a line about any signature, even one that it cannot verify.
     git(Path(), "checkout", "--orphan", "signed")
@@ -103,8 +103,8 @@ def test_signed_commits_show_the_new_name_of_a_step(quorate):
     signed = f"{header}\ngpgsig -----BEGIN SSH SIGNATURE-----\n AAAA\n -----END SSH SIGNATURE-----\n\n{message}\n"
     git(Path(), "update-ref", "HEAD", read_git("hash-object", "-t", "commit", "-w", "--stdin", given=signed))
     assert len(read_git("log", "--show-signature", "--format=%H").splitlines()) > 1
-    edit("def enter", "def admit")
-    expect(quorate("traces", "update", "traces/office", "--model", "model.py"), 0, "enter is now admit")
+    edit("max(self.most, self.inside)", "max(self.inside, self.most)")
+    expect(quorate("ci", "--only-kept"), 0, "proved to say no less")
 
 
 def test_a_replaced_object_hides_no_weakening(quorate):

@@ -2,6 +2,7 @@
 
 import json
 import os
+import shlex
 import signal
 from pathlib import Path
 
@@ -191,8 +192,6 @@ def test_the_steps_after_the_stop_are_followed_and_the_states_renewed(quorate):
         "    got: Version = durable(0)\n", "", "    kept: Version = durable(0)\n", "    kept: Version = durable(0)\nGOT"
     )
     edit("GOT", "    got: Version = durable(0)\n")
-    git(Path(), "rm", "-rq", "--cached", ".")
-    git(Path(), "update-ref", "-d", "HEAD")  # without a history, only the effects tell the fields apart
     expect(quorate(*UPDATE), 0, "received is now got", "on_disk is now kept", "Stored is now Done")
     last = open_recording(trace()).steps[-1]["state"]["processes"]
     assert last == {"primaries[0]": {"latest": 1, "sure": 1}, "backups[0]": {"kept": 0, "got": 1}}
@@ -292,29 +291,44 @@ def test_a_faulty_action_is_found_if_it_returns_beside_its_successor(quorate):
     assert "short search" not in result.output
 
 
-def test_git_shows_the_new_name_of_a_step_that_the_fix_has_changed(quorate):
+def run_proposed(quorate, result):
+    """Run the command with the renames that a failed update has asked about."""
+    (line,) = (line for line in result.output.splitlines() if "run: quorate traces update" in line)
+    return quorate(*shlex.split(line.partition("run: quorate ")[2]))
+
+
+def test_the_name_of_a_step_that_the_fix_has_changed_is_asked_for(quorate):
     bug = SEND, f"{SEND}        self.confirmed = self.latest\n"
     fixed = edited(MODEL, "ghost(0)", "durable(0)")
     save(quorate, fixed, edited(fixed, *bug))
-    edit("def write", "def submit")
-    commit()
+    edit(*RESEND, "def write", "def submit")
     edit("backed_up", "is_safe", "p.confirmed <= b.on_disk", "b.on_disk >= p.confirmed")
-    Path(".git").rename("elsewhere")
-    expect(quorate(*UPDATE), 2, "submit has only 2 of the 3")
-    Path("elsewhere").rename(".git")
-    expect(quorate(*UPDATE), 0, "write is now submit", "backed_up is now is_safe")
+    before = read_folder()
+    result = quorate(*UPDATE)
+    expect(result, 2, "submit has only 2 of the 3", "if write is now submit", "--rename write=submit")
+    assert read_folder() == before
+    expect(run_proposed(quorate, result), 0, "write is now submit", "backed_up is now is_safe")
     expect_guarded(quorate, bug)
 
 
-def test_git_has_the_old_versions_of_a_module_that_the_model_imports(quorate):
-    bug = SEND, f"{SEND}        self.confirmed = self.latest\n"
-    fixed = edited(MODEL, "ghost(0)", "durable(0)")
-    save(quorate, fixed, edited(fixed, *bug))
-    Path("mirror_parts.py").write_text(fixed)
-    Path("model.py").write_text("import mirror_parts\n\nclass Mirror(mirror_parts.Mirror):\n    pass\n")
-    commit()
-    edit("def write", "def submit", file="mirror_parts.py")
-    expect(quorate(*UPDATE), 0, "write is now submit")
+def test_the_name_of_a_message_that_only_the_bug_sends_is_asked_for(quorate):
+    fixed = edited(MODEL, "        self.broadcast(Stored(self.on_disk), to=Primary)\n", "")
+    fixed = edited(fixed, "self.confirmed = max(self.confirmed, m.number)", "pass  # trusts nobody")
+    trusts = "pass  # trusts nobody", "self.confirmed = m.number"
+    save(quorate, fixed, edited(fixed, *BUG, *trusts))
+    edit("Stored", "Done", "on_stored", "on_done", "# trusts nobody", "# trusts nobody\n        self.latest = 0")
+    edit(*add_action("idle", "pass"))
+    result = quorate(*UPDATE)
+    expect(result, 2, "--rename Stored=Done")
+    edit("\n        self.latest = 0", "")
+    expect(run_proposed(quorate, result), 0, "Stored is now Done")
+    expect_guarded(quorate, (BUG[0], BUG[1].replace("Stored", "Done"), *trusts))
+
+
+def test_the_name_of_a_property_that_allows_the_recorded_state_is_asked_for(quorate):
+    save(quorate)
+    edit("backed_up", "is_safe", "p.confirmed <= b.on_disk", "p.confirmed <= b.received")
+    expect(quorate(*UPDATE), 2, "--rename backed_up=is_safe")
 
 
 def test_the_repair_of_a_trace_that_is_stale_in_the_base_is_no_loss(quorate):

@@ -119,3 +119,14 @@ def test_an_assertion_is_reached_by_a_detour(tmp_path):
     trace = save(model(tmp_path, asserts)())
     assert replay(trace, model(tmp_path, *later)).outcome is Replay.REPRODUCED
     assert str(replay(trace, model(tmp_path))) == "inconclusive: the model has no assertion any more"
+
+
+def test_renamed_keys_of_a_dict_do_not_hide_a_weaker_property(tmp_path):
+    keyed = [
+        ("import Annotated", "import Annotated, Literal"),
+        ("    stands: bool", '    roles: dict[Literal["boss"], bool] = durable({})\n    stands: bool'),
+        ("self.leads = True", 'self.leads = True; self.roles["boss"] = True'),
+    ]
+    trace = save(model(tmp_path, BUG, *keyed)())
+    weaker = model(tmp_path, BUG, *keyed, ("boss", "chief"), ("<= 1", "<= 2"))
+    assert replay(trace, weaker).outcome is Replay.STALE

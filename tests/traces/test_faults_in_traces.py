@@ -431,3 +431,10 @@ def test_migration_follows_the_recorded_faults(example, protocol):
     trace = example()
     found = retrace(open_recording(trace), System(protocol))
     assert [each.step for each in found.moments] == [each.step for each in trace.moments]
+
+
+def test_migration_follows_an_interrupted_step_whose_message_was_renamed():
+    trace = two_votes()
+    assert any(moment.step.crash for moment in trace.moments)
+    found = retrace(open_recording(write(trace).replace('"Ask"', '"Request"')), trace.system)
+    assert [moment.step for moment in found.moments] == [moment.step for moment in trace.moments]

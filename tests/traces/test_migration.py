@@ -9,7 +9,8 @@ import pytest
 from quorate.checker.semantics import System
 from quorate.models.language import Protocol
 from quorate.traces import open_recording, retrace, verify, write
-from quorate.traces.replaying.migration import count_differences
+from quorate.traces.replaying.similarity import count_differences, has_value, measure_distance
+from quorate.traces.stored.encoded import EncodedDict, EncodedSet
 
 from . import louder
 from .toys import Election, Pings, SoundPings, TwoLeaders, find
@@ -37,7 +38,26 @@ def test_deadlock_migrates_across_a_rename() -> None:
     assert (found.kind, found.length) == ("deadlock", recording.header.length)
 
 
-def test_unmatched_members_are_compared_by_position() -> None:
-    assert count_differences({"a": 1, "b": [2, 3], "c": 4}, {"x": 1, "b": [2, 5], "z": 4}) == 1
-    assert count_differences({"a": 1}, {"a": 1, "b": 2}) == 1
-    assert count_differences([1], []) == 1
+def test_renamed_arguments_are_compared_by_position() -> None:
+    assert measure_distance({"a": 1, "b": [2, 3], "c": 4}, {"x": 1, "b": [2, 5], "z": 4}) == 1
+    assert measure_distance({"a": 1, "c": 4}, {"x": 4, "z": 1}) == 2
+
+
+@pytest.mark.parametrize(
+    ("recorded", "now", "differences", "is_alike"),
+    [
+        ({"a": 1}, {"a": 1, "b": 2}, 0, True),
+        ({"a": 1}, EncodedDict(a=1, b=2), 1, True),
+        ([1], [], 1, False),
+        ([1, 2], [2, 1], 2, True),
+        ([1, 2], EncodedSet([2, 1]), 0, True),
+        ([1, 2], EncodedSet([1, 3]), 1, False),
+        ("servers[0]", "nodes[0]", 1, True),
+        ("servers[0]", "servers[1]", 1, False),
+        (1, {"term": 1}, 1, True),
+        (None, 0, 1, False),
+    ],
+)
+def test_recorded_values_are_compared(recorded, now, differences, is_alike):
+    assert count_differences(recorded, now) == differences
+    assert has_value(recorded, now, under_any_names=True) is is_alike

@@ -10,27 +10,26 @@ Replay judges only the first few recordings. For an invariant or assertion, a sh
 from __future__ import annotations
 
 import heapq
-from collections import deque
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from dataclasses import replace
 from itertools import count
 from typing import Any, NamedTuple
 
-from ...checker.semantics import Cut, Kind, Outcome, PropertyFailed, State, Step, StepFailed, System
+from ...checker.semantics import Kind, PropertyFailed, State, Step, System
 from ...checker.semantics.timers.running import running_timers
 from ...checker.semantics.timers.timing import EXPIRY_PREFIX
+from ...checker.semantics.walks import candidate_steps
+from ...models.language import Ref
 from ..data import encode_moment
 from ..errors import TraceError
 from ..moments import Moment
 from ..stored.files import Recording
-from ..stored.states import encode_state
 from ..stored.steps import encode_step
-from .effects import RecordedEffect
-from .matching import StepDisabled, match_step
-from .migration import count_differences
-from .similarity import agree
-from .verify import retake
+from .matching import StepDisabled, match_interruption, match_step
+from .similarity import measure_distance
+from .stand_ins import StandInSearch
+from .targets import Moments, StandIn, Target, Vocabulary
 from .violations import ExpectedViolation
 
 MAX_DETOUR_STEPS = 4
@@ -44,9 +43,6 @@ MAX_DETOUR_ATTEMPTS = 150
 
 MAX_ATTEMPTS = 3000
 """The steps after which the whole search gives up."""
-
-RecordedStep = Mapping[str, Any]
-Moments = tuple[Moment, ...]
 
 
 class Run(NamedTuple):
@@ -89,6 +85,7 @@ class DetourSearch:
         header = recording.header
         self._recording = recording
         self._system = system
+        self._vocabulary = Vocabulary(recording.steps)
         self._attempts = 0
         self._expected = None  # the other kinds of violation are costly to test, or occur only at the end
         if header.kind in ("invariant", "step invariant"):
@@ -115,8 +112,11 @@ class DetourSearch:
                 yield run
             elif state is not None and run.number < len(self._recording.steps) and (run.number, state) not in seen:
                 seen.add((run.number, state))
-                for longer in self._extend(run, state):
+                search = _LocalSearch(self._make_target(run.number, state), self._recording.header.without)
+                for longer in self._extend(run, search):
                     heapq.heappush(pending, (longer.spare, longer.missed, -longer.number, next(order), longer))
+                self._attempts += search.attempts
+                self.cut_by = self.cut_by or search.cut_by
 
     def as_recording(self, run: Run, rest: Sequence[dict[str, Any]] = ()) -> Recording:
         """Return the recording of a run, followed by some of the recorded steps."""
@@ -135,102 +135,126 @@ class DetourSearch:
         except PropertyFailed:
             return False
 
-    def _extend(self, run: Run, state: State) -> Iterator[Run]:
-        """Yield the ways to go on from a run."""
-        recorded = self._recording.steps[run.number]
-        effect = RecordedEffect(self._system, state, self._recording.steps[run.number - 1], recorded)
+    def _make_target(self, number: int, start: State) -> Target:
+        earlier, recorded = self._recording.steps[number - 1 : number + 1]
+        # History methods count the added steps too, so the protocol's fields matter only in its own steps.
+        has_shared = recorded["process"] is None and recorded["message"] is None
+        return Target(
+            self._system, self._vocabulary, start, earlier, recorded, recorded["action"], has_shared=has_shared
+        )
 
-        def advance(moments: Moments, *, is_changed: bool = True) -> Run:
-            whole = *run.moments, *moments
+    def _extend(self, run: Run, search: _LocalSearch) -> Iterator[Run]:
+        """Yield the ways to go on from a run."""
+        recorded, nothing = search.target.recorded, search.nothing
+
+        def advance(stand_in: StandIn, *, is_changed: bool = True) -> Run:
+            whole = *run.moments, *stand_in.moments
             loop = len(whole) - 1 if run.number == self._recording.header.loop else run.loop
-            missed = run.missed if effect.is_reached(whole[-1].state, moments) else run.missed + 1
+            missed = run.missed if stand_in.difference.has_all else run.missed + 1
             return Run(whole, run.number + 1, run.spare, missed, loop, run.is_changed or is_changed)
 
-        direct = self._take_recorded(state, recorded)
+        direct = search.take_recorded(nothing)
         if direct is not None:
-            yield advance((direct,), is_changed=False)
-        if direct is None or not effect.is_reached(direct.state, [direct]):
-            yield from map(advance, self._find_detours(state, recorded, effect, is_disabled=direct is None))
-            for similar in self._take_similar(state, recorded):
+            yield advance(direct, is_changed=False)
+        if direct is None or not direct.difference.has_all:
+            yield from map(advance, search.find_detours(is_disabled=direct is None))
+            for similar in search.take_similar():
                 if similar != direct:
-                    yield advance((similar,))
+                    yield advance(similar)
             if recorded["kind"] == Kind.ACTION.value and not recorded["sent"]:
-                yield advance(())  # the process may no longer need it
+                yield advance(nothing)  # the process may no longer need it
             elif direct is None and recorded["kind"] == Kind.RECEIVE.value:
                 # An update may have added a round of messages that came with the fix, and has gone with it.
-                yield advance(())._replace(spare=run.spare + 1)
+                yield advance(nothing)._replace(spare=run.spare + 1)
         elif is_expiry(self._recording, run.number):
-            yield advance(())._replace(spare=run.spare + 1)  # a later step brings it back if it needs it
-        elif recorded["kind"] == Kind.ACTION.value and effect.has_more(direct.state):
-            for twin in self._find_twins(state, recorded, effect):
-                yield advance((twin,))._replace(spare=run.spare + 1)
-        for step in self._list_expiries(state):
-            if (expiry := self._take(state, step)) and expiry.state is not None:
-                yield run._replace(moments=(*run.moments, expiry), spare=run.spare + 1, is_changed=True)
+            yield advance(nothing)._replace(spare=run.spare + 1)  # a later step brings it back if it needs it
+        elif recorded["kind"] == Kind.ACTION.value and direct.difference.extra_fields:
+            for twin in search.find_twins():
+                yield advance(twin)._replace(spare=run.spare + 1)
+        for step in search.list_expiries(nothing):
+            if (expiry := search.take(nothing, step)) and expiry.end is not None:
+                yield run._replace(moments=(*run.moments, *expiry.moments), spare=run.spare + 1, is_changed=True)
 
-    def _find_detours(
-        self, start: State, recorded: RecordedStep, effect: RecordedEffect, *, is_disabled: bool
-    ) -> list[Moments]:
+
+class _LocalSearch(StandInSearch):
+    """The stand-ins of a replay: expiries, and steps of the recorded process whose titles are not in `without`."""
+
+    def __init__(self, target: Target, without: Sequence[str]) -> None:
+        super().__init__(target)
+        self._without = without
+        self._limit = 0
+        self._expiries: set[Step] = set()
+        self._is_disabled = False
+        self._enabling: StandIn | None = None
+
+    def find_detours(self, *, is_disabled: bool) -> list[StandIn]:
         """Return the shortest detours. Without any, settle for the messages, or for a step that `is_disabled`."""
-        found: list[Moments] = [()] if effect.is_reached(start, ()) else []
-        enabling: list[Moments] = []
-        sending: list[Moments] = []
-        pending: deque[tuple[State, Moments, int]] = deque([(start, (), 0)])
-        seen, limit = {start}, self._attempts + MAX_DETOUR_ATTEMPTS
-        while pending and self._attempts < limit:
-            state, before, own = pending.popleft()
-            if found and len(before) >= max(1, len(found[-1])):
-                break
-            if is_disabled and before and not enabling and (last := self._take_recorded(state, recorded)):
-                enabling.append((*before, last))
-            expiries = self._list_expiries(state)
-            others = self._list_own_steps(state, recorded) if own < MAX_DETOUR_STEPS else []
-            for step in dict.fromkeys((*expiries, *others)):
-                moment = self._take(state, step)
-                if moment is None or moment.state in seen:
-                    continue
-                if effect.is_reached(moment.state, moments := (*before, moment)):
-                    found.append(moments)
-                elif moment.state is not None:
-                    if recorded["sent"] and not sending and effect.is_sent(moments):
-                        sending.append(moments)
-                    seen.add(moment.state)
-                    pending.append((moment.state, moments, own if step in expiries else own + 1))
-        return found[:MAX_DETOURS] or [*sending, *enabling]
+        target = self.target
+        self._limit = self.attempts + MAX_DETOUR_ATTEMPTS
+        self._is_disabled = is_disabled
+        found = [self.nothing] if self.nothing.difference.has_all else []
+        sending = None
+        for level in self._list_levels():
+            found += (other for other in level if other.difference.has_all)
+            if found:
+                return found[:MAX_DETOURS]
+            if target.recorded["sent"] and sending is None:
+                senders = (other for other in level if other.end and target.compare_messages(other.moments).has_all)
+                sending = next(senders, None)
+        return [other for other in (sending, self._enabling) if other]
 
-    def _find_twins(self, state: State, recorded: RecordedStep, effect: RecordedEffect) -> list[Moment]:
+    def _extend(self, before: StandIn) -> Iterator[StandIn]:
+        if self.attempts >= self._limit:
+            return
+        if self._is_disabled and before.moments and self._enabling is None:
+            self._enabling = self.take_recorded(before)
+        steps = self.list_expiries(before)
+        self._expiries.update(steps)
+        if sum(moment.step not in self._expiries for moment in before.moments) < MAX_DETOUR_STEPS:
+            steps += self._list_own_steps(before)
+        for step in dict.fromkeys(steps):
+            longer = self.take(before, step)
+            if longer and (longer.end, 0) not in self._seen:
+                yield longer
+
+    def find_twins(self) -> list[StandIn]:
         """Return other actions with just the recorded effect. An update may have given a faulty one its fix's name."""
-        attempts, twins = self._attempts, []
-        others = [step for step in self._list_own_steps(state, recorded) if step.name != recorded["action"]]
+        attempts, twins = self.attempts, []
+        others = [step for step in self._list_own_steps(self.nothing) if step.name != self.target.name]
         for step in others[:MAX_DETOUR_ATTEMPTS]:
-            moment = self._take(state, step) if step.kind is Kind.ACTION else None
-            if moment and effect.is_reached(moment.state, [moment]) and not effect.has_more(moment.state):
-                twins.append(moment)
-        self._attempts = attempts  # these are optional, and must not make a fixed trace stale
+            twin = self.take(self.nothing, step) if step.kind is Kind.ACTION else None
+            if twin and twin.difference.has_all and not twin.difference.extra_fields:
+                twins.append(twin)
+        self.attempts = attempts  # these are optional, and must not make a fixed trace stale
         return twins[:MAX_DETOURS]
 
-    def _take_similar(self, state: State, recorded: RecordedStep) -> Iterator[Moment]:
+    def take_similar(self) -> Iterator[StandIn]:
         """Take the same action with other arguments, or deliver the closest messages of the same type and sender."""
-        if recorded["kind"] not in (Kind.ACTION.value, Kind.RECEIVE.value, Kind.DUPLICATE.value) or self._system.nodes:
+        system, recorded = self.target.system, self.target.recorded
+        if recorded["kind"] not in (Kind.ACTION.value, Kind.RECEIVE.value, Kind.DUPLICATE.value) or system.nodes:
             return
         message, distances = recorded["message"], dict[Step, int]()
-        for step in self._list_own_steps(state, recorded):
-            encoded = encode_step(self._system, step)
-            other: Any = encoded["message"]
+        for step in self._list_own_steps(self.nothing):
+            encoded: Any = encode_step(system, step)
+            other = encoded["message"]
             if message and other and (other["type"], other["src"]) == (message["type"], message["src"]):
-                distances[step] = count_differences(message["fields"], other["fields"])
+                distances[step] = measure_distance(message["fields"], other["fields"])
             elif not message and step.name == recorded["action"]:
-                distances[step] = count_differences(recorded["arguments"], encoded["arguments"])
+                distances[step] = measure_distance(recorded["arguments"], encoded["arguments"])
         for step in sorted(distances, key=distances.__getitem__)[:MAX_DETOURS]:
-            if moment := self._take(state, step, is_needed=True):
-                yield moment
+            if similar := self.take(self.nothing, step, is_needed=True):
+                yield similar
 
-    def _list_expiries(self, state: State) -> list[Step]:
-        return [timer.expiry for timer in running_timers(self._system, state)]
+    def list_expiries(self, before: StandIn) -> list[Step]:
+        """Return the expiries of the timers that run after some steps."""
+        assert before.end is not None
+        return [timer.expiry for timer in running_timers(self.target.system, before.end)]
 
-    def _list_own_steps(self, state: State, recorded: RecordedStep) -> list[Step]:
-        """Return the steps of a recorded step's process, starting with those that are most like it. None is a fault."""
-        system, steps = self._system, list[Step]()
+    def _list_own_steps(self, before: StandIn) -> list[Step]:
+        """Return the steps of the recorded process, starting with those that are most like it. No fault is new."""
+        system, recorded, state = self.target.system, self.target.recorded, before.end
+        assert state is not None
+        steps = list[Step]()
         process = next((ref for ref in system.refs if repr(ref) == recorded["process"]), None)
         if process is not None:
             number = system.number(process)
@@ -245,32 +269,21 @@ class DetourSearch:
         def distance(step: Step) -> tuple[bool, bool]:
             return step.name != recorded["action"], sender != (step.envelope and repr(step.envelope.source))
 
-        steps = sorted((own for own in steps if own.title not in self._recording.header.without), key=distance)
+        steps = sorted((own for own in steps if own.title not in self._without), key=distance)
+        if process is not None and not any(moment.step.is_crash for moment in before.moments):
+            steps += self._list_crashes(state, process, steps)
         with suppress(StepDisabled, TraceError):  # it may be a fault or a forgery
-            steps.insert(0, match_step(system, state, dict(recorded)))
+            steps.insert(0, match_step(system, state, recorded))
         return steps
 
-    def _take_recorded(self, state: State, recorded: RecordedStep) -> Moment | None:
-        try:
-            step = match_step(self._system, state, dict(recorded))
-        except StepDisabled, TraceError:
-            return None
-        return self._take(state, step, recorded["state"], is_needed=True)
-
-    def _take(
-        self, state: State, step: Step, wanted: Mapping[str, Any] | None = None, *, is_needed: bool = False
-    ) -> Moment | None:
-        """Take a step, or return None if it is disabled or pruned. A loss or a crash may have several results."""
-
-        def is_wanted(after: State) -> bool:
-            now = encode_state(self._system, after)
-            return wanted is None or all(agree(wanted[part], now[part]) for part in ("network", "faults"))
-
-        self._attempts += 1
-        try:
-            tried = retake(self._system, state, step, is_wanted)
-        except StepFailed as failed:
-            return Moment(failed.step, (), None)
-        if is_needed and isinstance(tried, Cut):
-            self.cut_by = self.cut_by or tried.bound
-        return Moment.of(step, tried) if isinstance(tried, Outcome) else None
+    def _list_crashes(self, state: State, process: Ref[Any], whole: list[Step]) -> list[Step]:
+        """Return other forms of a recorded crash: with other arguments, or within one of the `whole` steps."""
+        system, recorded = self.target.system, self.target.recorded
+        if recorded["kind"] == Kind.CRASH.value:
+            steps = candidate_steps(system, state, ())
+            return [step for step in steps if (step.process, step.name) == (process, recorded["action"])]
+        if "crash" in recorded:
+            with suppress(StepDisabled):
+                crash = match_interruption(system, state, process, recorded["crash"])
+                return [step._replace(crash=crash) for step in whole]
+        return []

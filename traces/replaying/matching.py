@@ -29,7 +29,7 @@ from ..stored.steps import (
     make_message_step,
 )
 from ..stored.values import decode, get_record_fields, matches_domain
-from .similarity import agree, describe_missing_name, find_closest_message
+from .similarity import describe_missing_name, find_closest_message, has_value
 
 
 class StepDisabled(Exception):
@@ -64,7 +64,7 @@ def match_step(system: System, state: State | None, recorded: dict[str, Any]) ->
     step = _match_whole_step(system, state, recorded)
     if "crash" not in recorded or step.process is None:
         return step
-    return step._replace(crash=_match_interruption(system, state, step.process, recorded["crash"]))
+    return step._replace(crash=match_interruption(system, state, step.process, recorded["crash"]))
 
 
 def _match_whole_step(system: System, state: State, recorded: dict[str, Any]) -> Step:
@@ -81,7 +81,7 @@ def _match_whole_step(system: System, state: State, recorded: dict[str, Any]) ->
     return _bind_arguments(system, Step(kind, recorded["action"], process), recorded)
 
 
-def _match_interruption(system: System, state: State, process: Ref[Any], recorded: dict[str, Any]) -> Interruption:
+def match_interruption(system: System, state: State, process: Ref[Any], recorded: dict[str, Any]) -> Interruption:
     """Attribute an interruption to a crash fault of the recorded kind, preferably the one at the recorded position."""
     possible = list_interrupting_faults(system, state, process, recorded["stays_down"])
     if not possible:
@@ -215,7 +215,7 @@ def _find_matching_messages(system: System, state: State, recorded: Any) -> dict
     available = _list_forgeries(system, state, recorded) or system.network_semantics.contents(state.network)
     under_way = {e: encode_envelope(system, e) for e in available}
     same = {e: encoded for e, encoded in under_way.items() if encoded == recorded}
-    return same or {e: encoded for e, encoded in under_way.items() if agree(recorded, encoded)}
+    return same or {e: encoded for e, encoded in under_way.items() if has_value(recorded, encoded)}
 
 
 def _list_forgeries(system: System, state: State, recorded: dict[str, Any]) -> list[Envelope]:

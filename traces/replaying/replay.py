@@ -40,7 +40,7 @@ from .matching import (
 )
 from .moved_cuts import MAX_PLACEMENTS, Placement, list_placements
 from .outcome import Replay, Replayed, stale
-from .similarity import agree, describe_differences, describe_missing_name
+from .similarity import describe_differences, describe_missing_name, has_value
 from .unchanged import compare_with_recording
 from .verify import retake
 from .violations import ExpectedViolation, InductionHypothesis, explained
@@ -78,6 +78,18 @@ def replay(source: Source, system: System, bounds: RecoveryBounds | None = None,
             return replace(replayed, is_as_recorded=is_unchanged, has_recorded_behaviour=has_behaviour)
     except TraceError as error:
         raise error.inside(recording.file) from error
+
+
+def retrace(recording: Recording, system: System) -> Trace | None:
+    """Return the closest run that ends in the recorded violation, or None if the search finds none.
+
+    Unlike `replay`, this also tries detours around a step whose name the model no longer has.
+    """
+    replayed = replay(recording, system)
+    if replayed.outcome is not Replay.REPRODUCED and replayed.trace is not None:
+        with unchanging_models():
+            replayed = _replay_detours(recording, system, None, replayed)
+    return replayed.trace if replayed.outcome is Replay.REPRODUCED else None
 
 
 def _replay_placements(recording: Recording, system: System, bounds: RecoveryBounds | None) -> Replayed:
@@ -358,7 +370,7 @@ class _Replayer:
         now = encode_state(self._system, state)
         # A model records sent messages only if a property reads them.
         both = {"ever_sent"} if recorded["state"]["ever_sent"] and now["ever_sent"] else set()
-        return all(agree(recorded["state"][part], now[part]) for part in (now.keys() - {"ever_sent"}) | both)
+        return all(has_value(recorded["state"][part], now[part]) for part in (now.keys() - {"ever_sent"}) | both)
 
     def _build_result(self, outcome: Replay, number: int, reason: str = "") -> Replayed:
         # Other objections show only that these steps are no counterexample, which a change need not have caused.

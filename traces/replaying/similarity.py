@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Collection, Iterable, Iterator, Mapping
 from difflib import SequenceMatcher
+from functools import partial
 from typing import Any
 
 from ...checker.semantics.timers.timing import declared_only
@@ -11,6 +12,7 @@ from ..display.encoded_values import format_encoded
 from ..display.model_values import printable
 from ..errors import Json
 from ..stored.encoded import EncodedDict, EncodedDictPairs, EncodedSet, in_form_of
+from ..stored.states import fields_by_owner
 
 MAX_SUGGESTIONS = 5
 
@@ -24,44 +26,49 @@ def describe_missing_name(owner: str, noun: str, name: str, known: Iterable[str]
     return f"{owner} has no {noun} {printable(name)} any more" + (f"; it has {shown}" if others else "")
 
 
-def agree(recorded: Json, now: Json) -> bool:
-    """Return whether two states or messages are equal in all fields that they share."""
-    if isinstance(recorded, dict) and isinstance(now, dict):
-        return all(agree(recorded[name], now[name]) for name in recorded.keys() & declared_only(now))
-    if isinstance(recorded, list) and isinstance(now, list):
-        return len(recorded) == len(now) and all(map(agree, recorded, now, strict=True))
-    return recorded == now and type(recorded) is type(now)
+def has_value(recorded: Json, now: Json, *, under_any_names: bool = False) -> bool:
+    """Return whether a value from `encode` is the recorded one, as far as `count_differences` can tell."""
+    return not count_differences(recorded, now, under_any_names=under_any_names)
 
 
-def has_value(recorded: Json, now: Json) -> bool:
-    """Return whether a value from `encode` is the recorded one, apart from new fields of its records.
+def count_differences(recorded: Json, now: Json, *, under_any_names: bool = False) -> int:
+    """Count the parts in which a value from `encode` differs from a recorded one.
 
-    Unlike `agree`, this compares the keys of a dict, and ignores the order of a set, which follows today's names.
+    A field that only one of them has does not count, but a key of a dict does. Nor does the order of a set, which
+    follows today's names. `under_any_names` is for a value of another recording, whose model may have been rewritten:
+    any name may have changed, any list may be a set, and values of different types cannot be compared.
     """
+    if recorded == now:
+        return 0
+    count = partial(count_differences, under_any_names=under_any_names)
     if isinstance(recorded, dict) and isinstance(now, dict):
-        if isinstance(now, EncodedDict) and recorded.keys() != now.keys():
-            return False
-        return all(has_value(recorded[name], now[name]) for name in recorded.keys() & now.keys())
+        differences = sum(count(recorded[name], now[name]) for name in recorded.keys() & declared_only(now))
+        if isinstance(now, EncodedDict) and not under_any_names:
+            differences += len(recorded.keys() ^ now.keys())
+        return differences
     if isinstance(recorded, list) and isinstance(now, list):
-        if isinstance(now, EncodedSet | EncodedDictPairs):
-            has_all = all(any(has_value(member, other) for other in now) for member in recorded)
-            return has_all and len(recorded) == len(now)
-        return len(recorded) == len(now) and all(map(has_value, recorded, now, strict=True))
-    return agree(recorded, now)
+        differences = abs(len(recorded) - len(now))
+        if under_any_names or isinstance(now, EncodedSet | EncodedDictPairs):
+            return differences + sum(all(count(member, other) for other in now) for member in recorded)
+        return differences + sum(map(count, recorded, now, strict=False))
+    if not under_any_names or recorded is None or now is None:
+        return 1
+    if isinstance(recorded, str) and isinstance(now, str):  # only the index of `servers[0]` is no name
+        return int(recorded.partition("[")[2] != now.partition("[")[2])
+    return int(type(recorded) is type(now))
 
 
-def is_as_recorded(recorded: Json, now: Json) -> bool:
-    """Return whether every recorded value is still there. A field may have been added, removed or renamed."""
-    if isinstance(recorded, dict) and isinstance(now, dict):
-        added = [value for name, value in now.items() if name not in recorded]
-        for name, value in recorded.items():
-            counterparts = [now[name]] if name in now else added
-            if counterparts and not any(is_as_recorded(value, other) for other in counterparts):
-                return False
-        return True
-    if isinstance(recorded, list) and isinstance(now, list):
-        return len(recorded) == len(now) and all(map(is_as_recorded, recorded, now, strict=True))
-    return agree(recorded, now)
+def pair_names(recorded: Collection[str], now: Collection[str]) -> dict[str, str]:
+    """Pair the names that are gone with the new ones by position, if there are as many."""
+    gone = [name for name in recorded if name not in now]
+    added = [name for name in now if name not in recorded]
+    return dict(zip(gone, added, strict=True)) if len(gone) == len(added) else {}
+
+
+def measure_distance(recorded: Mapping[str, Json], now: dict[str, Json]) -> int:
+    """Count the differences in the arguments of a step or the fields of a message, which may have been renamed."""
+    renamed = pair_names(recorded, now)
+    return count_differences({renamed.get(name, name): value for name, value in recorded.items()}, now)
 
 
 def find_closest_message(recorded: dict[str, Any], messages: Iterable[dict[str, Any]]) -> dict[str, Any] | None:
@@ -76,20 +83,20 @@ def find_closest_message(recorded: dict[str, Any], messages: Iterable[dict[str, 
 
 def _count_matches(recorded: dict[str, Any], message: dict[str, Any]) -> tuple[int, int]:
     fields, others = recorded["fields"], message["fields"]
-    said = sum(name in others and agree(value, others[name]) for name, value in fields.items())
+    said = sum(name in others and has_value(value, others[name]) for name, value in fields.items())
     return said, sum(recorded[end] == message[end] for end in ("src", "dst"))
 
 
 def describe_differences(recorded: dict[str, Any], now: dict[str, Any]) -> Iterator[str]:
     """Yield the differences between a recorded state and the current one, common fields first."""
-    for owner, fields in {"": now["shared"], **now["processes"]}.items():
-        old = recorded["processes"].get(owner, {}) if owner else recorded["shared"]
+    for owner, fields in fields_by_owner(now).items():
+        old = fields_by_owner(recorded).get(owner, {})
         for name in declared_only(fields):
-            if name in old and not agree(old[name], fields[name]):
+            if name in old and not has_value(old[name], fields[name]):
                 path = f"{owner}.{name}" if owner else name
                 was = in_form_of(old[name], fields[name])
                 yield f"{path} is {format_encoded(fields[name])}, not {format_encoded(was)}"
-    yield from (words for part, words in _REST.items() if not agree(recorded[part], now[part]))
+    yield from (words for part, words in _REST.items() if not has_value(recorded[part], now[part]))
 
 
 _REST = {

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 from collections.abc import Mapping
 from dataclasses import replace
 from typing import Any
@@ -9,12 +10,10 @@ from typing import Any
 from ...checker.semantics import System
 from ...models.language.fields import StorageClass
 from ..stored.files import Recording
-from ..stored.states import encode_state
+from ..stored.states import encode_state, fields_by_owner
 from .lasso import Lasso
 from .outcome import Replay, Replayed
-from .similarity import is_as_recorded
-
-_PARTS = ("shared", "processes", "network")
+from .similarity import has_value
 
 
 def compare_with_recording(recording: Recording, replayed: Replayed) -> tuple[bool, bool]:
@@ -27,15 +26,29 @@ def compare_with_recording(recording: Recording, replayed: Replayed) -> tuple[bo
     # A loop can also have become unfair, which a new step can cause.
     if header.kind == "temporal" and not Lasso(replace(trace, violated=header.violated, loop=header.loop)).satisfies():
         return False, False
-    has_states = header.kind in ("invariant", "step invariant", "temporal") and replayed.differs_from is None
+    has_states = header.kind in ("invariant", "step invariant", "temporal")
     for step, moment in zip(recording.steps, trace.moments, strict=True):
         if step["state"] is None or moment.state is None:  # an assertion failed there
             continue
-        recorded, now = step["state"], encode_state(trace.system, moment.state)
-        has_states = has_states and all(is_as_recorded(recorded[part], now[part]) for part in _PARTS)
-        if not is_as_recorded(_without_ghosts(trace.system, recorded), _without_ghosts(trace.system, now)):
+        # As plain JSON, the keys of a dict are like fields. They may be the renamed members of an enum, and a doubt
+        # must leave the trace stale.
+        recorded, now = step["state"], json.loads(json.dumps(encode_state(trace.system, moment.state)))
+        has_states = has_states and _is_as_recorded(recorded, now) and has_value(recorded["faults"], now["faults"])
+        if not _is_as_recorded(_without_ghosts(trace.system, recorded), _without_ghosts(trace.system, now)):
             return False, False
     return has_states, True
+
+
+def _is_as_recorded(recorded: Mapping[str, Any], now: Mapping[str, Any]) -> bool:
+    """Return whether every recorded value is still there. A field may have been added, removed or renamed."""
+    for owner, fields in fields_by_owner(now).items():
+        old = fields_by_owner(recorded).get(owner, {})
+        added = [value for name, value in fields.items() if name not in old]
+        for name, value in old.items():
+            counterparts = [fields[name]] if name in fields else added
+            if counterparts and not any(has_value(value, other) for other in counterparts):
+                return False
+    return has_value(recorded["network"], now["network"])
 
 
 def _without_ghosts(system: System, state: Mapping[str, Any]) -> dict[str, Any]:

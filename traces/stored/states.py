@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterable
+from collections.abc import Iterable, Mapping
 from typing import Any, assert_never
 
 from ...checker.semantics import Envelope, State, System
@@ -19,6 +19,16 @@ from ..errors import Json, TraceError, as_array, as_object, join_pointer, make_m
 from .values import decode, decode_fields, encode, encode_fields, require_names
 
 NETWORK_NAMES = {MessageSet: "set", StandIn: "set", Bag: "bag", Fifo: "fifo"}
+
+
+def cluster_of(process: str | None) -> str:
+    """Return `servers` for `servers[0]`, and an empty string for the protocol."""
+    return (process or "").partition("[")[0]
+
+
+def fields_by_owner(state: Mapping[str, Any]) -> dict[str, Any]:
+    """Return the fields of an encoded state by their process, or by "" for the protocol."""
+    return {"": state["shared"], **state["processes"]}
 
 
 def encode_state(system: System, state: State) -> dict[str, Json]:

@@ -11,8 +11,11 @@ from ...checker.semantics.shape import MethodShape
 from ...checker.semantics.steps import Interruption
 from ...models.language import Byzantine, Crash, LostDisk, Ref, RestoredDisk
 from ..errors import Json, TraceError, as_object, join_pointer, make_mismatch_error
-from .states import decode_envelope, encode_envelope
+from .states import cluster_of, decode_envelope, encode_envelope
 from .values import decode, decode_fields, encode, encode_fields
+
+RecordedStep = dict[str, Any]
+"""A step as it is in a trace file."""
 
 MESSAGE_KINDS = frozenset((Kind.RECEIVE, Kind.DUPLICATE, Kind.LOSE))
 """Step kinds that act on a message in flight."""
@@ -24,6 +27,11 @@ FAULT_KINDS = frozenset((Kind.LOSE, Kind.CRASH, Kind.PARTITION, Kind.HEAL, Kind.
 def is_fault(step: Mapping[str, Any]) -> bool:
     """Return whether an encoded step is a fault, or is cut short by one."""
     return Kind(step["kind"]) in FAULT_KINDS or "crash" in step
+
+
+def list_messages(step: Mapping[str, Any]) -> list[Any]:
+    """Return the messages that an encoded step receives and sends."""
+    return [step["message"], *step["sent"]] if step["message"] else step["sent"]
 
 
 def identify_faults(step: Mapping[str, Any]) -> list[Any]:
@@ -175,5 +183,4 @@ def get_restart_parameters(system: System, process: Ref[Any], stays_down: bool =
 
 def title_of(recorded: Mapping[str, Any]) -> str:
     """Return the title of a recorded action or handler, such as `servers.timeout`."""
-    cluster = (recorded["process"] or "").partition("[")[0]
-    return f"{cluster}.{recorded['action']}".removeprefix(".")
+    return f"{cluster_of(recorded['process'])}.{recorded['action']}".removeprefix(".")

@@ -1,6 +1,6 @@
 """The search for today's spelling of the obsolete names in a recording.
 
-The first guess comes from Git, the spelling and the order of declaration. Then one answer is changed at a time, as long
+The first guess comes from the spelling and the order of declaration. Then one answer is changed at a time, as long
 as the model gets closer to the recorded effects. Two fields that were both renamed are told apart in this way.
 """
 
@@ -14,7 +14,8 @@ from typing import NamedTuple
 from ....models.language import ModelError, Protocol
 from ....traces import Recording
 from ....traces.replaying.updating.following import Followed
-from ....traces.replaying.updating.translation import Answers, Name, Translation, cluster_of, rename_parameters
+from ....traces.replaying.updating.translation import Answers, Name, Translation, rename_parameters
+from ....traces.stored.states import cluster_of
 from ...semantics import System
 
 SIMILAR = 0.6

@@ -28,12 +28,12 @@ LOST_VIOLATION_COST = 3
 
 
 class Evidence(NamedTuple):
-    """The inputs of an update from the command line, the Git history and `.stops`.
+    """The inputs of an update from the caller and from `.stops`.
 
     Attributes:
         renames: The user's renames.
         removed: The steps that the user says a fix has deleted.
-        suggested: The renames in the history of the model.
+        suggested: Likely renames, which the effects may overrule.
         possible_steps: The number of steps that the trace took when it was last fixed, if that is known.
         was_fixed: Whether `.stops` has a line for the trace, even one whose number does not count yet.
     """

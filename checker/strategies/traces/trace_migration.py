@@ -23,8 +23,9 @@ from ....models.language.recovery import recovery_goals
 from ....models.language.temporal import temporal_declarations
 from ....traces import Recording, Replay, Replayed, Source, Trace, open_recording, retrace, write
 from ....traces.replaying.updating.alignment import align
-from ....traces.replaying.updating.translation import fields_by_owner, rename_parameters
+from ....traces.replaying.updating.translation import rename_parameters
 from ....traces.stored.files import encode_parameters, write_recording
+from ....traces.stored.states import fields_by_owner
 from ...core import verify_and_explain
 from ...definitions.stored import describe_property, find_edits, rename_definition, with_definition
 from ...frontend import compile_model
@@ -52,6 +53,7 @@ class Refound:
         removed: The steps that the model no longer has at all.
         replaced: The steps that have the effects of a recorded one together, by its name.
         problem: The reason that a trace cannot be updated. `found` is then not known to show the same bug.
+        proposed: The `renames` that may end the problem. The trace does not confirm them, so the user must.
         has_new_definition: Whether the updated trace accepts a property that has changed.
         possible_steps: The number of steps that the updated trace is to take from now on, if that was given.
         is_other_run: Whether the updated trace is `found`, without the recorded effects. It has no stop yet.
@@ -69,6 +71,7 @@ class Refound:
     possible_steps: int | None = None
     is_other_run: bool = False
     additional: str = ""
+    proposed: Mapping[str, str] = field(default_factory=dict)
 
 
 def refind(
@@ -85,7 +88,7 @@ def refind(
     """Migrate a saved trace: follow its steps by their effects, or else search for a trace of similar length.
 
     `renames` has those that cannot be inferred, and `removed` the actions and handlers that a fix has deleted, if new
-    ones could be taken for them. `suggested` has pairs of an old and a new name whose code is the same. A fixed trace
+    ones could be taken for them. `suggested` has pairs of an old name and its likely new one. A fixed trace
     must still take its first `possible_steps`. If those are given, or it `was_fixed`, only a step in `removed` counts
     as its fix. Raises: as `replay`; `KeyboardInterrupt`.
     """
@@ -123,7 +126,8 @@ class _Update:
         attempt = follower.run()
         followed, system = attempt.followed, attempt.system
         if followed.problems:
-            return Refound(self.replayed, problem=next(iter(followed.problems.values())))
+            problem = next(iter(followed.problems.values()))
+            return Refound(self.replayed, problem=problem, proposed=followed.guesses | _guess_messages(attempt))
         draft = followed.as_recording(attempt.recording)
         # Any other new parameter may be the fix, so it keeps following the model's default.
         values = encode_parameters(system)
@@ -168,7 +172,9 @@ class _Update:
         names = guess_parameters(self.recording, self.model, evidence.renames, evidence.suggested)
         renamed = rename_parameters(self.recording, names)
         system = System(instantiate(renamed, self.model, self.parameters))
-        migrated = retrace(renamed, system) or search_similar_length(renamed, system)
+        violated = _match_property(self.recording, renamed, system, evidence)
+        wanted = replace(renamed, header=replace(renamed.header, violated=violated))
+        migrated = retrace(wanted, system) or search_similar_length(wanted, system)
         found = None if migrated is None else _verify(replay(write(migrated), self.model, self.parameters))
         if found is None:
             return failed
@@ -211,7 +217,9 @@ class _Update:
         old, violated = self.recording.header, draft.header.violated
         again = replay(write_recording(draft), self.model, self.parameters)
         if again.outcome is Replay.STALE:
-            return Refound(self.replayed, problem=str(again))
+            known = _list_properties(draft.header.kind, system)
+            proposed = {violated: _sort_by_similarity(violated, known)[0]} if known and violated not in known else {}
+            return Refound(self.replayed, problem=str(again), proposed=proposed)
         ends = align(self.recording, draft)
         if ends is None:
             return Refound(self.replayed, problem="the new steps would not have the recorded effects")
@@ -305,13 +313,7 @@ def _match_property(original: Recording, draft: Recording, system: System, evide
     Prefer a property with the same definition, and then the most similar name that forbids the recorded last state.
     """
     header = original.header
-    model = type(system.protocol)
-    if header.kind in ("invariant", "step invariant"):
-        known = [p.name for p in properties(system.shape) if p.on_step == (header.kind == "step invariant")]
-    elif header.kind == "stuck":
-        known = [goal.name for goal in recovery_goals(model)]
-    else:
-        known = list(temporal_declarations(model)) if header.kind == "temporal" else []
+    known = _list_properties(header.kind, system)
     if not known or header.violated in known:
         return header.violated
     if header.violated in evidence.renames:
@@ -323,15 +325,40 @@ def _match_property(original: Recording, draft: Recording, system: System, evide
     for name in known:
         if (edits := find_edits(original, system.protocol, name, first)) and not edits.changes.own:
             return name
-    similarity = {name: SequenceMatcher(None, header.violated, name).ratio() for name in known}
     can_evaluate = header.kind in ("invariant", "step invariant") and not is_external(system.protocol)
-    for name in sorted(known, key=similarity.__getitem__, reverse=True):
+    for name in _sort_by_similarity(header.violated, known):
         last_step = LastStep.UNKNOWN
         if can_evaluate:
             last_step = judge_last_step(draft, compile_model(system.protocol), system, name)
-        if last_step is LastStep.FORBIDDEN or (last_step is LastStep.UNKNOWN and similarity[name] >= SIMILAR):
+        is_similar = SequenceMatcher(None, header.violated, name).ratio() >= SIMILAR
+        if last_step is LastStep.FORBIDDEN or (last_step is LastStep.UNKNOWN and is_similar):
             return name
     return header.violated
+
+
+def _list_properties(kind: str, system: System) -> list[str]:
+    """Return the names of the properties or goals that a trace of some kind can violate."""
+    model = type(system.protocol)
+    if kind in ("invariant", "step invariant"):
+        return [p.name for p in properties(system.shape) if p.on_step == (kind == "step invariant")]
+    if kind == "stuck":
+        return [goal.name for goal in recovery_goals(model)]
+    return list(temporal_declarations(model)) if kind == "temporal" else []
+
+
+def _sort_by_similarity(old: str, names: Collection[str]) -> list[str]:
+    return sorted(names, key=lambda name: SequenceMatcher(None, old, name).ratio(), reverse=True)
+
+
+def _guess_messages(attempt: Attempt) -> dict[str, str]:
+    """Return the likeliest new name of each class of messages for which the effects have confirmed none."""
+    guesses: dict[str, str] = {}
+    for name, options in attempt.options.items():
+        taken = *attempt.answers.values(), *guesses.values()
+        free = [option for option in options if option not in taken]
+        if name.kind == "message" and not attempt.answers[name] and free:
+            guesses[name.text] = _sort_by_similarity(name.text, free)[0]
+    return guesses
 
 
 def _select_recorded_fields(draft: Recording, attempt: Attempt) -> list[dict[str, Any]]:

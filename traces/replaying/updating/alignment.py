@@ -9,19 +9,24 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Iterator, Sequence
+from functools import partial
 from itertools import islice, product
 from typing import Any
 
 from ....checker.semantics.timers.timing import declared_only
 from ...stored.files import Recording
-from ...stored.steps import is_fault
-from .targets import Vocabulary
-from .translation import RecordedStep, cluster_of, fields_by_owner, list_messages, rename_parameters
+from ...stored.states import cluster_of, fields_by_owner
+from ...stored.steps import RecordedStep, is_fault, list_messages
+from ..similarity import has_value
+from ..targets import Vocabulary
+from .translation import rename_parameters
 
 MAX_GROUP = 16
 """The most steps that several updates may have made of one."""
 
 MAX_CLUSTER_RENAMES = 100
+
+_is_like = partial(has_value, under_any_names=True)
 
 
 def align(old: Recording, new: Recording) -> list[int] | None:
@@ -100,16 +105,3 @@ class _Alignment:
 def _flatten(step: RecordedStep) -> dict[tuple[str, str], Any]:
     owners = fields_by_owner(step["state"]) if step["state"] else {}
     return {(owner, name): value for owner, fields in owners.items() for name, value in declared_only(fields).items()}
-
-
-def _is_like(old: Any, new: Any) -> bool:
-    """Return whether two values could be the same under other names. Values of different types cannot be compared."""
-    if isinstance(old, dict) and isinstance(new, dict):
-        return all(_is_like(old[name], new[name]) for name in old.keys() & new.keys())
-    if isinstance(old, list) and isinstance(new, list):  # the order of a set follows the names
-        return len(old) == len(new) and all(any(_is_like(item, other) for other in new) for item in old)
-    if isinstance(old, str) and isinstance(new, str):
-        return old.partition("[")[2] == new.partition("[")[2]
-    if old is None or new is None:
-        return old is new
-    return type(old) is not type(new) or bool(old == new)

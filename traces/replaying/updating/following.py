@@ -16,15 +16,15 @@ from ...display.encoded_values import format_encoded_step
 from ...moments import Moment
 from ...stored.evidence import find_evidence
 from ...stored.files import Recording
-from ...stored.states import encode_envelope, encode_state
-from ...stored.steps import encode_step, list_step_methods, title_of
+from ...stored.states import cluster_of, encode_envelope, encode_state, fields_by_owner
+from ...stored.steps import RecordedStep, encode_step, list_step_methods, title_of
 from ...stored.values import encode
 from ..detours import is_expiry
-from ..similarity import has_value
+from ..similarity import has_value, pair_names
+from ..targets import StandIn, Target, Vocabulary
 from .forcing import Forcer, restore_fields, restore_sent
-from .stand_ins import MAX_STEPS, StandInSearch
-from .targets import StandIn, Target, Vocabulary
-from .translation import RecordedStep, Translation, cluster_of, fields_by_owner
+from .new_steps import MAX_STEPS, NewStepSearch
+from .translation import Translation
 
 
 class Guidance(NamedTuple):
@@ -54,6 +54,7 @@ class Followed:
         cost: The number of effects in which the model differs from the recording.
         deviations: The recorded steps that are disabled or have other effects.
         problems: Why recorded steps could not be followed, by their numbers.
+        guesses: The likeliest new name of each action that could not be followed.
         stand_ins: The names of the steps that have the effects of a recorded one, by its title, if they differ.
         arguments: The new name of each renamed argument.
         extended: The titles of steps that the model still has, but which need others now.
@@ -66,6 +67,7 @@ class Followed:
     cost: int = 0
     deviations: set[int] = field(default_factory=set)
     problems: dict[int, str] = field(default_factory=dict)
+    guesses: dict[str, str] = field(default_factory=dict)
     stand_ins: dict[str, tuple[str, ...]] = field(default_factory=dict)
     arguments: dict[str, str] = field(default_factory=dict)
     extended: set[str] = field(default_factory=set)
@@ -104,8 +106,8 @@ class _Follower:
         steps, result = self._translation.steps, self.result
         recorded = steps[number]
         earlier = steps[number - 1] if number else None
-        target = Target(self._system, self._vocabulary, earlier, recorded, self._find_name(recorded))
-        search = StandInSearch(target, self._state, self._guidance.old_steps)
+        target = Target(self._system, self._vocabulary, self._state, earlier, recorded, self._find_name(recorded))
+        search = NewStepSearch(target, self._guidance.old_steps)
         stand_in = self._choose(number, target, search)
         if stand_in is None:
             result.cost += 1
@@ -121,7 +123,7 @@ class _Follower:
             if number not in result.problems:
                 self._note_names(target, stand_in)
             if stand_in.difference.missing:
-                changes = target.list_other_changes(self._state, stand_in)
+                changes = target.list_other_changes(stand_in)
                 self._uncertain.update((cluster_of(owner), name) for owner, name in changes)
             self._take(target, stand_in)
         result.ends.append(len(result.steps) - 1)
@@ -141,15 +143,15 @@ class _Follower:
             return {}
         return {method.name: method for method in list_step_methods(self._system, Kind.ACTION, process)}
 
-    def _choose(self, number: int, target: Target, search: StandInSearch) -> StandIn | None:
+    def _choose(self, number: int, target: Target, search: NewStepSearch) -> StandIn | None:
         """Return the stand-in of a step, or None to keep it as recorded."""
         recorded = target.recorded
         if recorded["kind"] == Kind.ASSUMED.value or (number and self._state is None):
             return None
         if self._is_removed(recorded):
-            self.result.cost += target.compare(self._state, ()).missing
+            self.result.cost += target.compare(()).missing
             return None
-        direct = search.take_recorded()
+        direct = search.take_directly()
         if direct and not direct.difference.size:
             return direct
         may_add = number > 0 and number < self._guidance.kept_alone.get(title_of(recorded), number + 1)
@@ -161,7 +163,11 @@ class _Follower:
         guarded = [] if exact or not number else search.list_guarded(most)
         if target.name:
             return self._choose_for_known(number, target, [*enabled, *guarded])
-        return self._choose_for_unknown(number, target, [*enabled, *guarded])
+        chosen = self._choose_for_unknown(number, target, [*enabled, *guarded])
+        single = [other for other in (*enabled, *guarded) if len(other.moments) == 1]
+        if number in self.result.problems and single:
+            self.result.guesses.setdefault(recorded["action"], min(single, key=target.rank).moments[0].step.name)
+        return chosen
 
     def _is_removed(self, recorded: RecordedStep) -> bool:
         return title_of(recorded) in self._guidance.removed and title_of(recorded) not in self._system.titles()
@@ -171,7 +177,7 @@ class _Follower:
         suitable = _without_needless_guards([other for other in candidates if _is_suitable(target, other)])
         best = min(suitable, key=target.rank, default=None)
         if best is None:
-            self.result.cost += target.compare(self._state, ()).missing
+            self.result.cost += target.compare(()).missing
             if target.recorded["message"] and not self._accepts(target.recorded["message"]):
                 self._report(number, "no message of the model has its effects")
         elif self._is_refuted(number, target, best):
@@ -199,9 +205,9 @@ class _Follower:
         complete.sort(key=target.rank)
         # A change that cannot be compared is still an effect. A step that merely sends the messages lacks it.
         if self._list_lost_changes(number):
-            complete = [other for other in complete if target.list_other_changes(self._state, other)]
+            complete = [other for other in complete if target.list_other_changes(other)]
         if not complete:
-            nothing = target.compare(self._state, ()).missing
+            nothing = target.compare(()).missing
             self.result.cost += min([nothing, *(other.difference.size for other in candidates)])
             if not is_expiry(self._recording, number):  # a replay does without a timer that is gone
                 self._report(number, _describe_closest(candidates))
@@ -240,7 +246,7 @@ class _Follower:
             result.extended.add(title_of(recorded))
         if len(steps) == 1:
             arguments: Any = encode_step(self._system, steps[0])["arguments"]
-            result.arguments |= _pair_arguments(recorded["arguments"], arguments)
+            result.arguments |= pair_names(recorded["arguments"], arguments)
 
     def _take(self, target: Target, stand_in: StandIn) -> None:
         """Add the steps of a stand-in, and give the last one the recorded result."""
@@ -292,7 +298,7 @@ class _Follower:
         recorded = target.recorded["arguments"]
         parameters = self._list_actions(target.recorded)[target.name].parameters
         arguments = {named.name: encode(named.domain, next(named.domain.values())) for named in parameters}
-        renamed = _pair_arguments(recorded, arguments)
+        renamed = pair_names(recorded, arguments)
         self.result.arguments |= renamed
         kept = {renamed.get(name, name): value for name, value in recorded.items()}
         return {name: kept.get(name, value) for name, value in arguments.items()}
@@ -364,12 +370,6 @@ def _without_needless_guards(candidates: list[StandIn]) -> list[StandIn]:
 
 def _list_names(stand_in: StandIn) -> tuple[str, ...]:
     return tuple(moment.step.name for moment in stand_in.moments)
-
-
-def _pair_arguments(recorded: Collection[str], now: Collection[str]) -> dict[str, str]:
-    """Pair the arguments that are gone with the new ones by position, if there are as many."""
-    gone, added = [name for name in recorded if name not in now], [name for name in now if name not in recorded]
-    return dict(zip(gone, added, strict=True)) if len(gone) == len(added) else {}
 
 
 def _describe_closest(candidates: list[StandIn]) -> str:

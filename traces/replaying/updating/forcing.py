@@ -14,12 +14,12 @@ from ....checker.semantics import domains as d
 from ....checker.semantics.timers.timing import HIDDEN
 from ...errors import TraceError
 from ...stored.encoded import EncodedRecord
-from ...stored.states import decode_state, encode_state
+from ...stored.states import cluster_of, decode_state, encode_state, fields_by_owner
+from ...stored.steps import RecordedStep
 from ...stored.values import encode, get_record_fields
-from ..effects import without_durations
 from ..similarity import has_value
-from .targets import Target
-from .translation import RecordedStep, cluster_of, fields_by_owner, get_entry_domain
+from ..targets import Target, without_durations
+from .translation import get_entry_domain
 
 
 class Forcer:

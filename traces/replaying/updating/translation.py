@@ -20,12 +20,12 @@ from ....checker.semantics.timers.timing import HIDDEN
 from ....models.language.timers import RunningTimer
 from ...errors import TraceError
 from ...stored.files import Recording
-from ...stored.steps import list_step_methods
+from ...stored.states import cluster_of, fields_by_owner
+from ...stored.steps import RecordedStep, list_step_methods
 from ...stored.values import decode, encode, get_record_fields
 from ..similarity import has_value
 
 NameKind = Literal["cluster", "parameter", "field", "message", "record", "item", "value"]
-RecordedStep = dict[str, Any]
 
 
 class Name(NamedTuple):
@@ -42,21 +42,6 @@ Answers = Mapping[Name, str]
 
 class _NoCounterpart(Exception):
     """A recorded value does not suit today's type."""
-
-
-def cluster_of(process: str | None) -> str:
-    """Return `servers` for `servers[0]`, and an empty string for the protocol."""
-    return (process or "").partition("[")[0]
-
-
-def fields_by_owner(state: Mapping[str, Any]) -> dict[str, Any]:
-    """Return the fields of an encoded state by their process, or by "" for the protocol."""
-    return {"": state["shared"], **state["processes"]}
-
-
-def list_messages(step: Mapping[str, Any]) -> list[Any]:
-    """Return the messages that an encoded step receives and sends."""
-    return [step["message"], *step["sent"]] if step["message"] else step["sent"]
 
 
 def rename_parameters(recording: Recording, names: Mapping[str, str]) -> Recording:

@@ -1,4 +1,4 @@
-"""The steps of today's model that stand in for one recorded step, because they have its effects.
+"""The stand-ins that an update may write into a trace: the recorded step, and steps that are new in the model.
 
 `write()` set a version and sent `Store`. Today `write(is_sent=True)` may do that, or a client's `put` and then the
 handler `on_put`, or `write` and then `ship`. An action `resend` that sends `Store` but sets nothing does not.
@@ -11,15 +11,14 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterator
 from contextlib import contextmanager, suppress
+from itertools import islice
 
-from ....checker.semantics import Cut, Kind, Outcome, State, Step, StepFailed, System, Tried
+from ....checker.semantics import Kind, State, Step, StepFailed, System
 from ....models.language import ModelError
 from ....models.language.decorators import IGNORED_GUARDS
-from ...errors import TraceError
-from ...moments import Moment
 from ...stored.states import encode_envelope
-from ..matching import StepDisabled, match_step
-from .targets import Moments, StandIn, Target
+from ..stand_ins import StandInSearch
+from ..targets import Moments, StandIn, Target
 
 MAX_STEPS = 5
 """The most steps that stand in for one."""
@@ -27,7 +26,7 @@ MAX_STEPS = 5
 MAX_ENABLING_STEPS = 2
 """The most steps that are added to a stand-in only to make fewer of its guards false."""
 
-BEAM_WIDTH = 20
+MAX_WIDTH = 20
 """The sequences of each length that the search goes on from."""
 
 
@@ -42,114 +41,103 @@ def ignoring_guards() -> Iterator[list[object]]:
         IGNORED_GUARDS.reset(token)
 
 
-class StandInSearch:
-    """The search for the stand-ins of a target from `start`. `cut_by` is a bound that has pruned a step.
+class NewStepSearch(StandInSearch):
+    """`old_steps` has the titles that the model had beside the recorded step. None of them is a new name for it."""
 
-    `old_steps` has the titles that the model had beside the recorded step. None of them is a new name for it.
-    """
-
-    def __init__(self, target: Target, start: State | None, old_steps: Collection[str]) -> None:
-        self._target, self._start, self._old_steps = target, start, old_steps
+    def __init__(self, target: Target, old_steps: Collection[str]) -> None:
+        super().__init__(target)
+        self._old_steps = old_steps
         self._false_guards: dict[object, int] = {}
-        self.cut_by = ""
+        self._unguarded: System | None = None
 
-    def take_recorded(self) -> StandIn | None:
+    def take_directly(self) -> StandIn | None:
         """Take the step as a replay would, which is much quicker than a search."""
-        system = self._target.system
-        with suppress(StepDisabled, TraceError, StepFailed):
-            step = match_step(system, self._start, self._target.recorded)
-            # These have several results, or a side that new processes can join.
-            if step.kind in (Kind.LOSE, Kind.CRASH, Kind.PARTITION):
-                return None
-            if isinstance(tried := system.take(self._start, step), Outcome):
-                moments = (Moment.of(step, tried),)
-                return StandIn(moments, self._target.compare(self._start, moments))
-        return None
+        recorded = self.target.recorded
+        # These have several results, or a side that new processes can join.
+        if Kind(recorded["kind"]) in (Kind.LOSE, Kind.CRASH, Kind.PARTITION):
+            return None
+        direct = self.take_recorded(self.nothing)
+        return direct if direct and direct.end else None
 
     def list_enabled(self, most: int) -> list[StandIn]:
         """Return the sequences of at `most` that many steps that could stand in, whatever their effects."""
-        return self._search(self._target.system, most, 0)
+        self._unguarded = None
+        return self._collect(most, 0)
 
     def list_guarded(self, most: int) -> list[StandIn]:
         """Return the sequences in which one step has a false guard, which a fix may have added."""
         # The code after a guard may rely on it.
         with suppress(ModelError):
-            unguarded = System(self._target.system.protocol)
-            found = self._search(unguarded, most, MAX_ENABLING_STEPS)
+            self._unguarded = System(self.target.system.protocol)
+            found = self._collect(most, MAX_ENABLING_STEPS)
             return [other for other in found if other.false_guards and self._is_chain(other)]
         return []
 
     def _is_chain(self, stand_in: StandIn) -> bool:
         """Return whether each step needs an earlier one. Without guards, unrelated steps can add up to any effects."""
-        old = [None, *self._target.vocabulary.processes]
+        old = [None, *self.target.vocabulary.processes]
         steps = [moment.step for moment in stand_in.moments if _name_process(moment.step) in old]
         for step in steps[1:]:
             now = stand_in.false_guards if step == stand_in.blocked and step.envelope is None else 0
-            if self._count_false_guards(self._start, step) <= now:
+            if self._count_false_guards(self.target.start, step) <= now:
                 return False
         return True
 
-    def _search(self, system: System, most: int, further: int) -> list[StandIn]:
-        """Search by levels, until that many `further` ones after some steps with exactly the recorded effects."""
+    def _collect(self, most: int, further: int) -> list[StandIn]:
+        """Search until that many `further` levels after some steps with exactly the recorded effects."""
         found: list[StandIn] = []
-        level = [StandIn((), self._target.compare(self._start, ()))]
-        seen = {(self._start, 0)}
-        for _ in range(most):
-            longer = [other for before in level for other in self._extend(system, before)]
-            found += (other for other in longer if self._could_stand_in(other.moments))
+        for level in islice(self._list_levels(), most):
+            found += (other for other in level if self._could_stand_in(other.moments))
             if any(not stand_in.difference.size for stand_in in found):
                 if not further:
                     break
                 further -= 1
-            level = []
-            for other in sorted(longer, key=self._estimate):
-                key = other.moments[-1].state, other.false_guards
-                if key[0] is not None and key not in seen and len(level) < BEAM_WIDTH:
-                    seen.add(key)
-                    level.append(other)
         return found
+
+    def _select(self, longer: list[StandIn]) -> list[StandIn]:
+        return list(islice(self._with_new_states(sorted(longer, key=self._estimate)), MAX_WIDTH))
 
     def _estimate(self, partial: StandIn) -> tuple[int, ...]:
         """Return a key by which the steps that concern the recorded process come first."""
-        process = self._target.recorded["process"]
+        process = self.target.recorded["process"]
         unrelated = 0
         for moment in partial.moments:
             concerned = [moment.step.process, *(envelope.target for envelope in moment.sent)]
             unrelated += process not in [ref and repr(ref) for ref in concerned]
         return unrelated, partial.false_guards, partial.difference.size
 
-    def _extend(self, system: System, before: StandIn) -> Iterator[StandIn]:
-        target = self._target
-        state = before.moments[-1].state if before.moments else self._start
+    def _extend(self, before: StandIn) -> Iterator[StandIn]:
+        target, state = self.target, before.end
         has_own = any(target.is_own(moment.step) for moment in before.moments)
         # A false guard after the recorded step, or a second one, is hardly the fix.
-        if system is target.system or before.false_guards or has_own:
-            attempts, system = list(target.system.attempts(state)), target.system
+        unguarded = None if before.false_guards or has_own else self._unguarded
+        if unguarded is None:
+            attempts = list(target.system.attempts(state))
         else:
             with ignoring_guards():
-                attempts = list(system.attempts(state))
+                attempts = list(unguarded.attempts(state))
         for step, tried in attempts:
-            if not self._may_follow(before.moments, step) or (moment := self._as_moment(step, tried)) is None:
+            if isinstance(tried, StepFailed) and target.recorded["state"] is not None:
                 continue
-            moments = (*before.moments, moment)
-            longer = before._replace(moments=moments, difference=target.compare(self._start, moments))
+            if not self._may_follow(before.moments, step) or (longer := self._append(before, step, tried)) is None:
+                continue
             if not target.is_own(step):
                 extra = max(0, longer.difference.extra - before.difference.extra)
                 if extra and not self._may_have_extra(step):
                     continue
                 longer = longer._replace(added_extra=before.added_extra + extra)
-            if system is not target.system and (false_guards := self._count_false_guards(state, step)):
+            if unguarded is not None and (false_guards := self._count_false_guards(state, step)):
                 longer = longer._replace(false_guards=false_guards, blocked=step)
             yield longer
 
     def _may_have_extra(self, added: Step) -> bool:
         """Return whether an added step may be a part of the recorded one, to which a fix has given more effects."""
-        target = self._target
+        target = self.target
         has_new_process = len(target.system.refs) > len(target.vocabulary.processes)
         return _name_process(added) == target.recorded["process"] and (has_new_process or not self._has_kept_name)
 
     def _count_false_guards(self, state: State | None, step: Step) -> int:
-        system = self._target.system
+        system = self.target.system
         if next(system.results_of(state, step), None) is not None:
             return 0
         assert state is not None
@@ -161,16 +149,8 @@ class StandInSearch:
             self._false_guards[key] = max(1, len(ignored))
         return self._false_guards[key]
 
-    def _as_moment(self, step: Step, tried: Tried | StepFailed) -> Moment | None:
-        if isinstance(tried, Cut):
-            self.cut_by = self.cut_by or tried.bound
-            return None
-        if isinstance(tried, StepFailed):
-            return Moment(step, (), None) if self._target.recorded["state"] is None else None
-        return Moment.of(step, tried)
-
     def _may_follow(self, before: Moments, step: Step) -> bool:
-        target = self._target
+        target = self.target
         if target.is_own(step):
             return not any(target.is_own(moment.step) for moment in before)
         if step.crash and ("crash" not in target.recorded or any(moment.step.crash for moment in before)):
@@ -183,19 +163,19 @@ class StandInSearch:
 
     @property
     def _has_kept_name(self) -> bool:
-        return self._target.name == str(self._target.recorded["action"])
+        return self.target.name == str(self.target.recorded["action"])
 
     def _is_new(self, step: Step) -> bool:
-        recorded = self._target.recorded
+        recorded = self.target.recorded
         has_become_handler = step.envelope is not None and not recorded["message"] and step.name == recorded["action"]
         if step._replace(crash=None).title in self._old_steps and not has_become_handler:
             return False
         if step.kind is Kind.RECEIVE and step.envelope is not None:  # a handler may only have been renamed
-            return not self._target.vocabulary.knows(encode_envelope(self._target.system, step.envelope))
+            return not self.target.vocabulary.knows(encode_envelope(self.target.system, step.envelope))
         return step.kind is Kind.ACTION
 
     def _could_stand_in(self, moments: Moments) -> bool:
-        target = self._target
+        target = self.target
         steps = [moment.step for moment in moments]
         if any(map(target.is_own, steps)):
             return True

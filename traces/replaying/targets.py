@@ -2,21 +2,24 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Mapping, Sequence
 from difflib import SequenceMatcher
 from typing import Any, NamedTuple
 
-from ....checker.semantics import Kind, State, Step, System
-from ....checker.semantics.timers.timing import declared_only
-from ...moments import Moment
-from ...stored.states import encode_envelope, encode_state
-from ...stored.steps import encode_step, identify_faults
-from ..effects import without_durations
-from ..migration import count_differences
-from ..similarity import has_value
-from .translation import RecordedStep, fields_by_owner, list_messages
+from ...checker.semantics import Kind, State, Step, System
+from ...checker.semantics.timers.timing import declared_only
+from ..moments import Moment
+from ..stored.states import encode_envelope, encode_state, fields_by_owner
+from ..stored.steps import RecordedStep, encode_step, identify_faults, list_messages
+from .similarity import count_differences, has_value, measure_distance
 
 Moments = tuple[Moment, ...]
+
+Fields = dict[tuple[str, str], Any]
+"""Encoded values by their process, or "" for the protocol, and their field."""
+
+_RUNNING_TIMER = re.compile(r"Timer\(\d+\)")
 
 
 class Vocabulary:
@@ -34,13 +37,18 @@ class Vocabulary:
 class Difference(NamedTuple):
     """The numbers of recorded effects that some steps have and lack, and of their `extra` effects.
 
-    `altered` counts those of the missing ones for which they set the field, or send the message, with another value.
+    Attributes:
+        altered: The missing effects for which they set the field, or send the message, with another value.
+        extra_fields: The extra effects that are changes of fields.
+        has_all: Whether they make at least the recorded changes and messages, and change no other process.
     """
 
     found: int
     missing: int
     extra: int
     altered: int = 0
+    extra_fields: int = 0
+    has_all: bool = False
 
     @property
     def untouched(self) -> int:
@@ -57,11 +65,13 @@ class StandIn(NamedTuple):
     """Some steps that may take the place of a recorded one.
 
     Attributes:
+        end: The state after them, or None if the last one fails.
         added_extra: The extra effects of the steps other than the recorded one.
         false_guards: The guards of the `blocked` step that are false today.
     """
 
     moments: Moments
+    end: State | None
     difference: Difference
     added_extra: int = 0
     false_guards: int = 0
@@ -74,33 +84,45 @@ class StandIn(NamedTuple):
 
 
 class Target:
-    """A translated step, and what it did to the state of the `earlier` one.
+    """A recorded step, and what it did to the state of the `earlier` one. Today's model is to do that in `start`.
 
-    `name` is that of its action today, or empty if that is not known.
+    `name` is that of its action today, or empty if that is not known. The protocol's fields count if it `has_shared`.
     """
 
     def __init__(
-        self, system: System, vocabulary: Vocabulary, earlier: RecordedStep | None, recorded: RecordedStep, name: str
+        self,
+        system: System,
+        vocabulary: Vocabulary,
+        start: State | None,
+        earlier: RecordedStep | None,
+        recorded: RecordedStep,
+        name: str,
+        *,
+        has_shared: bool = True,
     ) -> None:
-        self.system, self.vocabulary, self.recorded, self.name = system, vocabulary, recorded, name
+        self.system, self.vocabulary, self.start, self.recorded, self.name = system, vocabulary, start, recorded, name
+        self._has_shared = has_shared
+        self._start = self._read_fields(start) if start else {}
         self._old = _flatten(earlier["state"]) if earlier else {}
         self._new = _flatten(recorded["state"]) if recorded["state"] else self._old
 
-    def compare(self, start: State | None, moments: Moments) -> Difference:
+    def compare(self, moments: Moments) -> Difference:
         """Compare the effects of some steps, or of none, with the recorded ones."""
-        end = moments[-1].state if moments else start
-        if start is None and not moments:
+        end = moments[-1].state if moments else self.start
+        if self.start is None and not moments:
             return Difference(0, len(self._new), 0)
         if self.recorded["state"] is None:  # the recorded effect is a failure
-            return Difference(1, 0, 0) if moments and end is None else Difference(0, 1, 0)
+            return Difference(1, 0, 0, has_all=True) if end is None else Difference(0, 1, 0)
         if end is None:
-            return Difference(0, self.compare(start, ()).missing, 1)
-        without_messages = end._replace(network=self.system.network_semantics.empty(), sent=frozenset())
-        now = _flatten(encode_state(self.system, without_messages))
-        found, missing, extra, altered = self.compare_messages(moments)
+            return Difference(0, self.compare(()).missing, 1)
+        now = self._read_fields(end) if moments else self._start
+        # History methods count added steps too.
+        has_shared = self._has_shared and not (len(moments) > 1 and self.recorded["process"])
+        found, missing, altered = 0, 0, 0
+        extra_owners = []
         for key, value in self._new.items():
-            # History methods count added steps too.
-            if key not in now or (len(moments) > 1 and not key[0] and self.recorded["process"]):
+            owner = key[0]
+            if key not in now or not (owner or has_shared):
                 continue
             is_written = key not in self._old or self._old[key] != value
             if has_value(value, now[key]):
@@ -108,27 +130,51 @@ class Target:
             elif is_written:
                 missing += 1
                 altered += key in self._old and not has_value(self._old[key], now[key])
-            else:
-                extra += 1
-        if "crash" in self.recorded and not any(moment.step.crash for moment in moments):
+            elif now[key] != self._start[key]:
+                extra_owners.append(owner)
+        has_crash = self.recorded["kind"] == Kind.CRASH.value or "crash" in self.recorded
+        if has_crash and not any(moment.step.is_crash for moment in moments):
             missing += 1
-        return Difference(found, missing, extra, altered)
+        is_contained = set(extra_owners) <= {self.recorded["process"] or ""}
+        messages = self.compare_messages(moments)
+        return Difference(
+            found + messages.found,
+            missing + messages.missing,
+            len(extra_owners) + messages.extra,
+            altered + messages.altered,
+            len(extra_owners),
+            not missing and is_contained and messages.has_all,
+        )
 
     def compare_messages(self, moments: Moments) -> Difference:
         """Compare only what is sent."""
+        wanted = self.recorded["sent"]
+        if self.system.nodes:  # a body is opaque, and may have been renamed or encoded differently
+            wanted = [{"src": message["src"], "dst": message["dst"]} for message in wanted]
         sent = [encode_envelope(self.system, envelope) for moment in moments for envelope in moment.sent]
-        missing = _remove_matches(self.recorded["sent"], sent)
+        has_all = all(any(has_value(message, other) for other in sent) for message in wanted)
+        missing = _remove_matches(wanted, sent)
         untouched = _remove_matches([{**message, "fields": {}} for message in missing], sent)
-        found, extra = len(self.recorded["sent"]) - len(missing), sum(map(self.vocabulary.knows, sent))
-        return Difference(found, len(missing), extra, len(missing) - len(untouched))
+        extra = sum(map(self.vocabulary.knows, sent))
+        return Difference(len(wanted) - len(missing), len(missing), extra, len(missing) - len(untouched), 0, has_all)
 
-    def list_other_changes(self, start: State | None, stand_in: StandIn) -> list[tuple[str, str]]:
-        """Return the changed fields that the translated recording does not have, each with its process."""
-        end = stand_in.moments[-1].state
-        if start is None or end is None:
+    def compare_environment(self, end: State | None) -> int:
+        """Count which of the network and the faults are not as recorded. A loss or a crash may have several results."""
+        if end is None or self.recorded["state"] is None:
+            return 0
+        now = encode_state(self.system, end)
+        return sum(not has_value(self.recorded["state"][part], now[part]) for part in ("network", "faults"))
+
+    def list_other_changes(self, stand_in: StandIn) -> list[tuple[str, str]]:
+        """Return the changed fields that the recording does not have, each with its process."""
+        if self.start is None or stand_in.end is None:
             return []
-        old, new = (_flatten(encode_state(self.system, state)) for state in (start, end))
-        return [key for key, value in new.items() if key not in self._new and value != old[key]]
+        now = self._read_fields(stand_in.end)
+        return [key for key, value in now.items() if key not in self._new and value != self._start[key]]
+
+    def _read_fields(self, state: State) -> Fields:
+        without_messages = state._replace(network=self.system.network_semantics.empty(), sent=frozenset())
+        return _flatten(encode_state(self.system, without_messages))
 
     def is_own(self, step: Step) -> bool:
         """Return whether a step is the recorded one, apart from arguments and message fields that came or went."""
@@ -165,12 +211,10 @@ class Target:
         """Return a key by which the best stand-in comes first."""
         last = stand_in.moments[-1]
         has_own = any(self.is_own(moment.step) for moment in stand_in.moments)
-        encoded = encode_step(self.system, last.step)
-        distance = count_differences(self.recorded["arguments"], encoded["arguments"])
+        encoded: Any = encode_step(self.system, last.step)
+        distance = measure_distance(self.recorded["arguments"], encoded["arguments"])
         distance += count_differences(identify_faults(self.recorded), identify_faults(encoded))
-        if last.state and self.recorded["state"]:  # a loss or a crash may have several results
-            now = encode_state(self.system, last.state)
-            distance += sum(not has_value(self.recorded["state"][part], now[part]) for part in ("network", "faults"))
+        distance += self.compare_environment(stand_in.end)
         similarity = SequenceMatcher(None, self.recorded["action"], last.step.name).ratio()
         counts = stand_in.difference.untouched, stand_in.difference.size, stand_in.false_guards, len(stand_in.moments)
         return *counts, not has_own, distance, -similarity
@@ -187,9 +231,20 @@ def _remove_matches(wanted: Sequence[Any], sent: list[Any]) -> list[Any]:
     return missing
 
 
-def _flatten(state: Mapping[str, Any]) -> dict[tuple[str, str], Any]:
+def _flatten(state: Mapping[str, Any]) -> Fields:
     return {
         (owner, name): without_durations(value)
         for owner, fields in fields_by_owner(state).items()
         for name, value in declared_only(fields).items()
     }
+
+
+def without_durations(value: Any) -> Any:
+    """Return the value of a field, in which a timer only runs or not, since its duration may have changed."""
+    if isinstance(value, dict) and any(map(_is_timer, value.values())):
+        return {peer: without_durations(entry) for peer, entry in value.items()}
+    return "running" if _is_timer(value) else value
+
+
+def _is_timer(value: Any) -> bool:
+    return isinstance(value, str) and bool(_RUNNING_TIMER.fullmatch(value))
