@@ -25,6 +25,7 @@ from typing import Any
 from quorate.checker import Limits, Result, Verdict, check
 from quorate.checker.loading.bundled import everything
 from quorate.checker.loading.model import load
+from quorate.checker.semantics.retransmissions import declared_retransmissions
 from quorate.models.mutants import MUTANTS, Mutant
 
 Row = dict[str, Any]
@@ -87,7 +88,8 @@ def measure(kind: str, name: str, size: str, symmetry: bool, seconds: float, thr
     run = partial(check, symmetry=symmetry, exactly=True, limits=Limits(seconds=seconds), threads=threads, cached=False)
     if kind == "size":
         labels: Row = {"protocol": name, "size": size, "symmetry": symmetry}
-        search = partial(run, load(name).model.sized(size))
+        model = load(name).model
+        search = partial(run, model.sized(size), without=declared_retransmissions(model))
     elif kind == "mutant":
         labels = {"mutant": name, "breaks": MUTANTS[name].breaks}
         search = partial(run, MUTANTS[name].instance(), properties=[MUTANTS[name].breaks or ""])

@@ -28,7 +28,6 @@ from quorate.checker.pipeline.requests.request import BoundsMode, CheckRequest
 from quorate.checker.semantics import System
 from quorate.checker.semantics.recovery import RecoveryChecker, RecoveryScope
 from quorate.checker.semantics.recovery.search import RecoverySearch
-from quorate.checker.semantics.retransmissions import retransmitting
 from quorate.checker.strategies.exhaustive import explore
 from quorate.checker.strategies.network_levels import check_unbounded_with_fallback
 from quorate.checker.strategies.problem import build_problem
@@ -91,7 +90,7 @@ def describe(name: str, states: int, reference_seconds: float) -> str:
     model = next((bundled.model for bundled in everything() if bundled.name == name), None)
     if model is None or not recovery_goals(model):
         raise SystemExit(f"{name} is no bundled protocol with a recovery goal")
-    run = partial(measure, retransmitting(model, is_on=True)())
+    run = partial(measure, model())
     native = run(lambda rate: rate.states >= states, is_native=True)
     reference = run(lambda rate: rate.states >= states or rate.seconds > reference_seconds, is_native=False)
     same = run(lambda rate: rate.states >= reference.states, is_native=True)

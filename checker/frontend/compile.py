@@ -26,7 +26,7 @@ from ..ir.callgraph import reachable_functions
 from ..ir.timers import is_timer, peers_of
 from ..ir.verify import verify
 from ..semantics.properties import interface
-from ..semantics.retransmissions import retransmitting, takes_retransmissions
+from ..semantics.retransmissions import omit_retransmissions, takes_retransmissions
 from ..semantics.shape import action_names
 from .aliasing.objects import declared as declared_value
 from .aliasing.objects import forget_field_hints
@@ -80,7 +80,7 @@ def translate(cls: type[Protocol]) -> ir.Program:
     try:
         return _check(program, compiler)
     except ModelErrors as error:
-        if (plain := retransmitting(cls, is_on=False)) is cls:
+        if (plain := omit_retransmissions(cls)) is cls:
             raise
         program, without = lower_protocol(plain)
         # Only compiled code can be checked against the rules for `heard` and `sync`.

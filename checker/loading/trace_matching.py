@@ -9,7 +9,6 @@ from contextlib import suppress
 from ...models.language import ModelError, Protocol
 from ...models.language.proofs import with_proofs_defining
 from ...traces import Header, Recording
-from ..semantics.retransmissions import declared_retransmissions, retransmitting
 from .excess import with_named_excess
 from .importing import can_import
 from .model import WITH, LoadedModel, is_bundled, load
@@ -32,20 +31,13 @@ def trace_matches_model(header: Header, loaded: LoadedModel) -> bool:
 
 
 def with_recorded_proofs(model: type[Protocol], recording: Recording) -> type[Protocol]:
-    """Add what a trace mentions: the lemmas and ghost fields of proof classes, retransmissions, and an excess."""
+    """Add what a trace mentions: the lemmas and ghost fields of proof classes, and an excess."""
     header, state = recording.header, recording.steps[0].get("state") or {}
     fields = state.get("shared", ()) if header.assumes is not None else ()
     with suppress(ModelError):  # replay then reports what the model lacks
         model = with_named_excess(model, header.parameters)
-        model = retransmitting(model) if takes_a_retransmission(recording, model) else model
         return with_proofs_defining(model, [header.violated, *(header.assumes or ()), *fields])
     return model
-
-
-def takes_a_retransmission(recording: Recording, model: type[Protocol]) -> bool:
-    """Return whether a recorded step has the name of one of the model's retransmissions."""
-    names = {title.rpartition(".")[2] for title in declared_retransmissions(model)}
-    return any(step["action"] in names for step in recording.steps)
 
 
 def _lineage(model: type[Protocol]) -> set[type[Protocol]]:

@@ -22,7 +22,6 @@ from ..core import SelfCheckFailed, verify_and_explain
 from ..core.reduction.send_only import ends_in_violation
 from ..semantics import Envelope, Kind, Outcome, State, Step, StepFailed, System
 from ..semantics.network import NetworkSemantics, StandIn, build_network_semantics
-from ..semantics.retransmissions import takes_retransmissions, with_retransmissions
 from .queues import follow_on_queues
 from .resends import REPLAYABLE_KINDS, insert_resends
 
@@ -172,8 +171,7 @@ def with_capacity(protocol: Protocol, least: int) -> Protocol:
 
 
 def _on_network(protocol: Protocol, network: Bag | Fifo) -> Protocol:
-    takes = takes_retransmissions(type(protocol))
-    return with_retransmissions(as_instance_of(type(protocol).with_network(network), protocol), takes)
+    return as_instance_of(type(protocol).with_network(network), protocol)
 
 
 def _bag_steps_and_bounds(

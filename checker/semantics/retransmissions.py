@@ -1,27 +1,23 @@
-"""The choice of whether a protocol's retransmissions are steps.
+"""The retransmissions of a protocol. They are actions like any other.
 
-They are actions like any other. Only an unchanged bundled protocol omits them by default, because its published state
-counts and its checkpoints are those of its paper's steps.
+Only two variants lack them: the one whose cost is measured, and the one that is compiled if they cannot be.
 """
 
 from __future__ import annotations
 
 from dataclasses import dataclass
 
-from ...models.language import MessageSet, Protocol
-from ...models.language.protocol import Extension, as_instance_of, cluster_classes, source_class, with_extension
+from ...models.language import Protocol
+from ...models.language.protocol import Extension, cluster_classes, with_extension
 from ...models.language.recovery import retransmissions_of
-from .lineage import is_bundled_protocol
 
 _SETTING = "_retransmits"
 
 
 @dataclass(frozen=True)
-class _Retransmitting(Extension):
-    is_on: bool
-
+class _NoRetransmissions(Extension):
     def members(self, cls: type[Protocol]) -> dict[str, object]:
-        return {_SETTING: self.is_on}
+        return {_SETTING: False}
 
 
 def declared_retransmissions(model: type[Protocol]) -> list[str]:
@@ -32,23 +28,11 @@ def declared_retransmissions(model: type[Protocol]) -> list[str]:
 
 def takes_retransmissions(model: type[Protocol]) -> bool:
     """Return whether a protocol's retransmissions are steps of its transition system."""
-    generated = model.__mro__[: model.__mro__.index(source_class(model))]
-    for cls in generated:
-        if _SETTING in vars(cls):
-            return bool(vars(cls)[_SETTING])
-    # A mutant replaces a process, and the search on an unbounded network replaces the network.
-    changes = (vars(cls)["_change"] for cls in generated)
-    return not (is_bundled_protocol(model) and all(isinstance(change, type | MessageSet) for change in changes))
+    return getattr(model, _SETTING, True)
 
 
-def retransmitting(model: type[Protocol], is_on: bool = True) -> type[Protocol]:
-    """Return the protocol, or a subclass of the same name, that takes or omits its retransmissions."""
-    if takes_retransmissions(model) == is_on or not declared_retransmissions(model):
+def omit_retransmissions(model: type[Protocol]) -> type[Protocol]:
+    """Return a subclass of the same name without the retransmissions, or the protocol itself if it has none."""
+    if not (takes_retransmissions(model) and declared_retransmissions(model)):
         return model
-    return with_extension(model, _Retransmitting(is_on))
-
-
-def with_retransmissions(protocol: Protocol, is_on: bool = True) -> Protocol:
-    """Return an instance with the same parameters that takes or omits its retransmissions."""
-    model = retransmitting(type(protocol), is_on)
-    return protocol if model is type(protocol) else as_instance_of(model, protocol)
+    return with_extension(model, _NoRetransmissions())

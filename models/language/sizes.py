@@ -22,7 +22,7 @@ class Size:
     """A parameter preset for `--size`: `Size("small", {"terms": 2}, Figures(717, 1_523, 19))`.
 
     `figures` and `symmetric` are the state counts without and with symmetry reduction, or None if the size has not been
-    explored exhaustively.
+    explored exhaustively. The bundled protocols give the counts without their retransmissions.
     """
 
     name: str

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from ..language import durable
 from ..raft import Index
-from ..raft.compaction import InstallSnapshot
-from ..raft.state_machine import Commands, MachineRaft, MachineServer
+from ..raft.compaction import Commands, InstallSnapshot
+from ..raft.state_machine import MachineRaft, MachineServer
 from .mutant import mutant, source
 
 DISSERTATION = 'Ongaro, "Consensus: Bridging Theory and Practice", 2014'

@@ -1,15 +1,20 @@
 """Raft with log compaction (Ongaro, "Consensus: Bridging Theory and Practice", 2014, chapter 5).
 
-A server replaces a log prefix with a snapshot, which it sends to followers that need discarded entries. The state
-machine is modelled as the list of applied entries, so properties can compare snapshots with logs. `log` holds that list
-up to index `snapshot`, followed by the retained entries. `term_at` asserts that the protocol never reads a discarded
-entry.
+A server replaces a log prefix with a snapshot of its state machine, which it sends to followers that need discarded
+entries. The state machine is the list of applied commands, so it shows a command that is skipped or applied twice. Here
+a server applies entries when it takes a snapshot; `state_machine` makes that a step of its own.
+
+`log` also keeps the entries that a snapshot covers, so that properties can compare servers. `term_at` asserts that the
+protocol never reads one, and the state machine passes over those up to `discarded`.
 """
 
 from __future__ import annotations
 
+from typing import Annotated
+
 from ...invariants.snapshots import snapshot_sound
 from ..language import (
+    AtMost,
     Cluster,
     Figures,
     Invariants,
@@ -19,15 +24,22 @@ from ..language import (
     action,
     cluster,
     durable,
+    explanation,
     in_phase,
+    invariant,
     message,
     operator_action,
     receive,
     require,
     restart,
+    vacuous_unless,
+    volatile,
 )
-from ._messages import AppendEntries, AppendReply, Index, Log, Term
+from ._messages import AppendEntries, AppendReply, Index, Log, Term, Value
 from .raft import Raft, Server
+
+Commands = Annotated[tuple[Value, ...], AtMost("entries + 1")]
+"""The state of a state machine. With the spare place, a repeated command is a violation and not a pruned step."""
 
 
 @message
@@ -42,22 +54,44 @@ class CompactingServer(Server):
     """A server that takes snapshots."""
 
     snapshot: Index = durable(0)
+    machine: Commands = volatile(())
+    last_applied: Index = volatile(0)
+    saved: Commands = durable(())  # the state machine in the snapshot
+    discarded: Index = durable(0)  # the log on disk has only the entries after this index
 
     @action
     @operator_action
     def compact(self, index: Index) -> None:
-        """Replace the applied entries up to `index` with a snapshot (section 5.1)."""
+        """Apply the entries up to `index`, and replace them with a snapshot (section 5.1)."""
         require(self.snapshot < index <= self.applied())
-        self.snapshot = index
+        self.apply_up_to(index)
+        self.take_snapshot(index)
 
     def applied(self) -> Index:
-        """Return the last applied index. Entries are applied as soon as they are committed."""
+        """Return the highest index that a snapshot may have. Any committed entry can be applied."""
         return self.commit
+
+    def apply_up_to(self, index: Index) -> None:
+        """Apply the entries up to `index`, and pass over those that the log no longer has."""
+        self.machine += tuple(entry.value for entry in self.log[max(self.last_applied, self.discarded) : index])
+        self.last_applied = index
+
+    def take_snapshot(self, index: Index) -> None:
+        """Save the state machine, and discard the entries up to `index`."""
+        self.snapshot = index
+        self.saved = self.machine
+        self.discarded = max(self.discarded, index)
 
     @restart
     def recover(self) -> None:
-        """Restore the commit index from the snapshot (section 5.1)."""
+        """Restore the commit index and the state machine from the snapshot (section 5.1)."""
         self.commit = self.snapshot
+        self.load_snapshot()
+
+    def load_snapshot(self) -> None:
+        """Reset the state machine to the snapshot."""
+        self.machine = self.saved
+        self.last_applied = self.snapshot
 
     @action
     @in_phase("notify")
@@ -88,10 +122,18 @@ class CompactingServer(Server):
             self.send(sender, AppendReply(self.term, True, len(m.state)))
 
     def install(self, m: InstallSnapshot) -> None:
-        """Reset the state machine to the snapshot, and keep the entries that follow it."""
+        """Store the snapshot, keep the entries that follow it, and load it unless the state machine is further."""
         self.log = m.state + self.following(m)
         self.snapshot = len(m.state)
+        self.saved = self.machine_in(m)
+        self.discarded = max(self.discarded, self.snapshot)
         self.commit = max(self.commit, self.snapshot)
+        if self.last_applied < self.snapshot:
+            self.load_snapshot()
+
+    def machine_in(self, m: InstallSnapshot) -> Commands:
+        """Return the state machine in a leader's snapshot."""
+        return tuple(entry.value for entry in m.state)
 
     def following(self, m: InstallSnapshot) -> Log:
         """Return the entries after the snapshot, or none if the log lacks the snapshot's last entry."""
@@ -158,3 +200,21 @@ class RaftCompaction(Raft):
     def snapshots(self) -> tuple[Log, ...]:
         """Return the entries covered by each server's snapshot."""
         return tuple(server.log[: server.snapshot] for server in self.servers)
+
+    def has_applied(self) -> bool:
+        """Return whether some state machine has applied a command."""
+        return any(len(server.machine) > 0 for server in self.servers)
+
+    @invariant
+    @vacuous_unless(has_applied)
+    @explanation(
+        "{server} has applied {server.machine}, with last applied index {server.last_applied} and commit index "
+        "{server.commit} in the log {server.log}"
+    )
+    def applied_once(self) -> bool:
+        """Each state machine has applied the committed entries up to its last applied index, once and in order."""
+        return all(
+            server.machine == tuple(entry.value for entry in server.log[: server.last_applied])
+            and server.last_applied <= server.commit
+            for server in self.servers
+        )

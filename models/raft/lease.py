@@ -5,7 +5,6 @@ can therefore serve reads locally for about that long.
 
 Clocks are not modelled: timers and leases can expire at any time. The assumption `leases_end_first` expresses bounded
 clock drift. It excludes states in which a lease depends on an expired timer, so a late acknowledgement never counts.
-A subclass that makes `leaders_heard` volatile forgets its leader in a crash, which does not make the timer expire.
 """
 
 from __future__ import annotations
@@ -28,7 +27,6 @@ from ..language import (
     timer,
     volatile,
 )
-from ..language.fields import FieldDeclaration, StorageClass
 from ._messages import RequestVote, Term
 from .raft import Raft, Server
 from .reads import Confirm, Confirmed, Read, ReadIndexRaft, ReadIndexServer
@@ -40,21 +38,14 @@ class LeaseServer(ReadIndexServer):
     # Durable, to model that a restarted server waits one election timeout before it votes or campaigns.
     leaders_heard: frozenset[Term] = durable(frozenset())
     lease: frozenset[Ref[Server]] = volatile(frozenset())
-
-    def __init_subclass__(cls) -> None:
-        # The ghost field is added only where it can differ from `leaders_heard`, so other models keep their states.
-        declared = cls.leaders_heard
-        is_forgetful = isinstance(declared, FieldDeclaration) and declared.keeping is StorageClass.VOLATILE
-        if is_forgetful and not issubclass(cls, _TimedServer):
-            bases = cls.__bases__
-            at = bases.index(LeaseServer) if LeaseServer in bases else len(bases)
-            cls.__bases__ = (*bases[:at], _TimedServer, *bases[at:])
-        super().__init_subclass__()
+    # A change may make the server forget its leader early, as in a crash. Real time goes on.
+    heard_in_real_time: frozenset[Term] = ghost(frozenset())
 
     def recognise_leader(self) -> None:
         """Recognise the leader and reset the election timer."""
         super().recognise_leader()
         self.leaders_heard |= {self.term}
+        self.heard_in_real_time |= {self.term}
 
     @action
     @timer
@@ -62,6 +53,7 @@ class LeaseServer(ReadIndexServer):
         """Let the minimum election timeout elapse without contact from a leader."""
         require(self.stands_by_leader())
         self.leaders_heard = frozenset()
+        self.heard_in_real_time = frozenset()
 
     def stands_by_leader(self) -> bool:
         """Return whether this server has heard from a leader since its timer last ran out."""
@@ -69,7 +61,7 @@ class LeaseServer(ReadIndexServer):
 
     def unexpired_terms(self) -> frozenset[Term]:
         """Return the terms of the leaders that it heard from less than an election timeout ago, in real time."""
-        return self.leaders_heard
+        return self.leaders_heard | self.heard_in_real_time
 
     def timeout(self) -> None:
         """Start an election unless a leader is active."""
@@ -111,23 +103,6 @@ class LeaseServer(ReadIndexServer):
         """Become a follower, without a lease."""
         super().follow()
         self.lease = frozenset()
-
-
-class _TimedServer(LeaseServer):
-    """The base of a server that forgets its leader in a crash, although real time goes on."""
-
-    heard_in_real_time: frozenset[Term] = ghost(frozenset())
-
-    def recognise_leader(self) -> None:
-        super().recognise_leader()
-        self.heard_in_real_time |= {self.term}
-
-    def timer_runs_out(self) -> None:
-        super().timer_runs_out()
-        self.heard_in_real_time = frozenset()
-
-    def unexpired_terms(self) -> frozenset[Term]:
-        return self.leaders_heard | self.heard_in_real_time
 
 
 class LeaseRaft(ReadIndexRaft):

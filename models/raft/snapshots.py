@@ -3,31 +3,28 @@
 Combines chapters 4 and 5. Each server applies committed entries to a state machine, some time after it commits them.
 A snapshot has that state, the index of the last applied entry and the configuration as of that index.
 
-The state machine is the list of applied commands, so it shows a command that is skipped or applied twice. Like `log`,
-`configurations` also keeps what a snapshot covers, so that properties can compare servers.
+Like `log`, `configurations` also keeps what a snapshot covers, so that properties can compare servers.
 """
 
 from __future__ import annotations
 
 from ..language import Cluster, Figures, Ref, Size, Sizes, cluster, message, require
-from ._applying import ApplyingRaft, ApplyingServer
-from ._applying import Commands as Commands
 from ._configurations import Configurations, ConfiguredServer
 from ._messages import Entry, Index
-from .compaction import InstallSnapshot
+from .compaction import InstallSnapshot, RaftCompaction
 from .membership import MembershipRaft, MembershipServer
 from .raft import Server
+from .state_machine import InstallMachine, MachineServer
 
 
 @message
-class InstallState(InstallSnapshot):
+class InstallState(InstallMachine):
     """A leader's snapshot, with its state machine and configurations."""
 
-    machine: Commands
     configurations: Configurations
 
 
-class StateMachineServer(ApplyingServer, ConfiguredServer):
+class StateMachineServer(MachineServer, ConfiguredServer):
     """A server whose snapshots have a state machine and configurations. A subclass adds the membership changes."""
 
     def send_snapshot(self, to: Ref[Server]) -> None:
@@ -44,13 +41,10 @@ class StateMachineServer(ApplyingServer, ConfiguredServer):
         super().on_install_snapshot(m, sender)
 
     def install(self, m: InstallSnapshot) -> None:
-        """Adopt the snapshot's configurations, and its state machine unless the local one is further."""
-        assert isinstance(m, InstallState), "the snapshot has no state machine"
+        """Adopt the snapshot's configurations too."""
+        assert isinstance(m, InstallState), "the snapshot has no configurations"
         self.configurations = m.configurations + self.following_configurations(m)
         super().install(m)
-        self.saved = m.machine
-        if self.last_applied < self.snapshot:
-            self.load_snapshot()
 
     def following_configurations(self, m: InstallState) -> Configurations:
         """Return the configurations of the entries that are kept after the snapshot."""
@@ -70,7 +64,7 @@ class SnapshotServer(StateMachineServer, MembershipServer):
     """A server that takes snapshots and, as leader, adds and removes one server at a time."""
 
 
-class SnapshotRaft(MembershipRaft, ApplyingRaft):
+class SnapshotRaft(MembershipRaft, RaftCompaction):
     """Raft with a state machine, snapshots and single-server membership changes."""
 
     servers: Cluster[SnapshotServer] = cluster(2)

@@ -1,17 +1,14 @@
-"""Raft with log compaction and a state machine that is rebuilt from a snapshot and the retained log.
+"""Raft with log compaction, whose servers apply each entry in a step of its own.
 
-Follows Ongaro, "Consensus: Bridging Theory and Practice", 2014, chapter 5. `log` also keeps the entries that a snapshot
-covers, so that properties can compare servers, but the state machine can read only those after `discarded`. If it is
-behind that index, as after a restart from an older snapshot, it skips entries and violates `applied_once`.
+Follows Ongaro, "Consensus: Bridging Theory and Practice", 2014, chapter 5. A state machine can therefore lag behind the
+commit index, and a snapshot carries it apart from its index.
 """
 
 from __future__ import annotations
 
-from ..language import Cluster, Figures, Ref, Size, Sizes, cluster, durable, message, require
-from ._applying import ApplyingRaft, ApplyingServer
-from ._applying import Commands as Commands
+from ..language import Cluster, Figures, Ref, Size, Sizes, action, cluster, message, require
 from ._messages import Index
-from .compaction import InstallSnapshot
+from .compaction import Commands, CompactingServer, InstallSnapshot, RaftCompaction
 from .raft import Server
 
 
@@ -22,23 +19,23 @@ class InstallMachine(InstallSnapshot):
     machine: Commands
 
 
-class MachineServer(ApplyingServer):
-    """A server that applies the entries that its log retains, and sends its state machine with a snapshot."""
+class MachineServer(CompactingServer):
+    """A server that applies committed entries one at a time, and sends its state machine with a snapshot."""
 
-    discarded: Index = durable(0)  # the log on disk has only the entries after this index
-
+    @action
     def apply(self) -> None:
-        """Apply the next committed entry, or pass over it if the log no longer has it."""
+        """Apply the next committed entry."""
         require(self.last_applied < self.commit)
-        if self.last_applied < self.discarded:
-            self.last_applied += 1
-        else:
-            super().apply()
+        self.apply_up_to(self.last_applied + 1)
+
+    def applied(self) -> Index:
+        """Return the index with which a snapshot of the state machine is labelled."""
+        return self.last_applied
 
     def compact(self, index: Index) -> None:
-        """Save the state machine and discard the entries that it has applied."""
-        super().compact(index)
-        self.discarded = max(self.discarded, index)
+        """Save the state machine and discard the entries that it has applied (section 5.1)."""
+        require(self.snapshot < index == self.applied())
+        self.take_snapshot(index)
 
     def send_snapshot(self, to: Ref[Server]) -> None:
         """Send the snapshot to a follower that needs discarded entries."""
@@ -49,17 +46,13 @@ class MachineServer(ApplyingServer):
         """Extend the handler to snapshots with a state machine."""
         super().on_install_snapshot(m, sender)
 
-    def install(self, m: InstallSnapshot) -> None:
-        """Store the snapshot, and adopt its state machine unless the local one is further."""
+    def machine_in(self, m: InstallSnapshot) -> Commands:
+        """Return the state machine that the leader has saved."""
         assert isinstance(m, InstallMachine), "the snapshot has no state machine"
-        super().install(m)
-        self.saved = m.machine
-        self.discarded = max(self.discarded, self.snapshot)
-        if self.last_applied < self.snapshot:
-            self.load_snapshot()
+        return m.machine
 
 
-class MachineRaft(ApplyingRaft):
+class MachineRaft(RaftCompaction):
     """Raft whose servers apply entries to a state machine, and save it in snapshots."""
 
     servers: Cluster[MachineServer] = cluster(2)

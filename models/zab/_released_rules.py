@@ -2,11 +2,10 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
 from dataclasses import dataclass
 
 from ... import invariants
-from ..language import Process, Protocol
+from ..language import Protocol
 from ..language.protocol import Extension, with_extension
 from . import election, sync
 
@@ -22,7 +21,7 @@ class _ReleasedRules(Extension):
         return {"invariants": tuple(_RELEASED.get(invariant, invariant) for invariant in cls.invariants)}
 
 
-def released_equivalent(model: type[Protocol], servers: Iterable[type[Process]]) -> type[Protocol] | None:
+def released_equivalent(model: type[Protocol]) -> type[Protocol] | None:
     """Return the model with the released properties, or None if it has none of the current ones.
 
     Each released property implies the current one, so the states that passed it need no second check.

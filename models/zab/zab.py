@@ -232,9 +232,6 @@ class Zab(Protocol):
             for server in self.servers
             if server.log[at - 1 : at] == (committed.entry,) or has_lost_writes(server)
         )
-        counted = self.holders(committed)
-        if counted != len(storing):  # a subclass has its own way to count them
-            return 2 * counted > len(self.servers)
         return any(server.is_quorum(storing) for server in self.servers)
 
     @recovery_goal(
@@ -249,13 +246,6 @@ class Zab(Protocol):
             leader is not None
             and leader.phase is Phase.BROADCAST
             and all(server.commit >= len(leader.log) or is_down(server) for server in self.servers)
-        )
-
-    def holders(self, committed: Committed) -> int:
-        """Return the number of servers that store the transaction at its committed index, or have lost writes."""
-        at = committed.index
-        return sum(
-            1 for server in self.servers if server.log[at - 1 : at] == (committed.entry,) or has_lost_writes(server)
         )
 
     def was_committed(self, index: Index) -> bool:

@@ -19,6 +19,7 @@ STEPS = {
     "replicas.on_accept",
     "replicas.on_accepted",
     "replicas.on_commit",
+    "replicas.resend_commit",
 }
 TRIMMING = {"replicas.trim", "replicas.on_trimmed", "replicas.on_fetch", "replicas.on_snapshot"}
 
@@ -63,7 +64,7 @@ def test_trimming_actions_are_covered() -> None:
 def test_single_replica_decides_immediately() -> None:
     result = check(MultiPaxos(replicas=1, leaders=1, ballots=1, slots=2), exactly=True)
     assert result.verdict is Verdict.HOLDS
-    assert taken(result) == {"replicas.prepare", "replicas.propose"}
+    assert taken(result) == {"replicas.prepare", "replicas.propose", "replicas.resend_commit"}
     assert result.distinct_states == 4
 
 

@@ -3,8 +3,6 @@
 import pytest
 
 from quorate.checker import check
-from quorate.checker.frontend import compile_model
-from quorate.checker.strategies.checkpoints.equivalents import as_released
 from quorate.models.language import Cluster, Ref, cluster, rank, require
 from quorate.models.zab import Server, Zab
 
@@ -34,8 +32,3 @@ def test_two_of_three_voters_make_a_transaction_durable():
 def test_recovery_is_not_required_of_a_single_voter(servers, verdict):
     result = check(Observed(servers=servers), properties=["delivers_again"], engine="reference", exactly=True)
     assert result.verdict == verdict
-
-
-def test_a_checkpoint_of_the_majority_rule_does_not_stand_for_another_rule():
-    program = compile_model(Observed)
-    assert as_released(program) is program

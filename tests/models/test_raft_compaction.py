@@ -8,6 +8,8 @@ from quorate.checker import Verdict, check
 from quorate.models.language import Cluster, Invariants, Ref, StepInvariants, cluster, invariant
 from quorate.models.raft import Server
 from quorate.models.raft.compaction import CompactingServer, RaftCompaction
+from quorate.models.raft.snapshots import SnapshotRaft, SnapshotServer
+from quorate.models.raft.state_machine import MachineRaft, MachineServer
 
 from .goals import steps_to
 
@@ -52,3 +54,27 @@ def test_reading_a_discarded_entry_fails_an_assertion() -> None:
     result = check(ReadsDiscardedRaft(terms=1, crashes=0), symmetry=True, exactly=True)
     assert result.violation
     assert (result.violation.name, result.violation.length) == ("assertion", 9)
+
+
+class LosesMachineServer(CompactingServer):
+    """A server that restarts with an empty state machine, although its log begins after the snapshot."""
+
+    def load_snapshot(self) -> None:
+        pass
+
+
+class LosesAppliedServer(LosesMachineServer, MachineServer):
+    pass
+
+
+class LosesConfiguredServer(LosesMachineServer, SnapshotServer):
+    pass
+
+
+@pytest.mark.parametrize(
+    ("model", "server"),
+    [(RaftCompaction, LosesMachineServer), (MachineRaft, LosesAppliedServer), (SnapshotRaft, LosesConfiguredServer)],
+)
+def test_a_gap_between_the_state_machine_and_the_log_is_found(model, server) -> None:
+    protocol = model.with_process(server)(servers=1, terms=2, entries=2, requests=2, crashes=1)
+    assert check(protocol, properties=["applied_once"], engine="reference", exactly=True).violation

@@ -26,6 +26,8 @@ STEPS = {
     "replicas.on_start_view",
     "replicas.on_recovery",
     "replicas.on_recovery_response",
+    "replicas.resend_view_change",
+    "replicas.resend_recovery",
     "crash",
 }
 

@@ -177,17 +177,20 @@ class ClearsOnRestart(LeaseServer):
         self.leaders_heard = frozenset()
 
 
-def test_only_a_forgetful_lease_server_gets_another_field():
-    assert set(ForgetsLeader._declared) - set(ClearsOnRestart._declared) == {"heard_in_real_time"}
-    assert list(ClearsOnRestart._declared) == list(LeaseServer._declared)
-
-
 @thin(sample=1)
-@pytest.mark.parametrize(("server", "verdict"), [(ForgetsLeader, "violated"), (WaitsAfterRestart, "holds")])
+@pytest.mark.parametrize(
+    ("server", "verdict"), [(ForgetsLeader, "violated"), (ClearsOnRestart, "violated"), (WaitsAfterRestart, "holds")]
+)
 def test_a_vote_after_a_restart_breaks_the_lease(server, verdict):
     protocol = LeaseRaft.with_process(server)(servers=3, crashes=1, messages=2)
     assert check(protocol, properties=["lease_excludes_others"], symmetry=True, exactly=True).verdict == verdict
 
 
+class ExpiresOnRestart(ClearsOnRestart):
+    def forget(self) -> None:
+        super().forget()
+        self.heard_in_real_time = frozenset()
+
+
 def test_the_lease_assumption_is_caught_disabling_a_crash():
-    assert masked(LeaseRaft.with_process(ClearsOnRestart)(crashes=1, messages=3)) == [("leases_end_first", "crash")]
+    assert masked(LeaseRaft.with_process(ExpiresOnRestart)(crashes=1, messages=3)) == [("leases_end_first", "crash")]

@@ -9,7 +9,7 @@ from quorate.checker.loading.model import load
 from quorate.checker.pipeline.planning.plan import plan_searches
 from quorate.checker.pipeline.requests.request import CheckRequest
 from quorate.checker.semantics import System
-from quorate.checker.semantics.retransmissions import declared_retransmissions, with_retransmissions
+from quorate.checker.semantics.retransmissions import declared_retransmissions
 from quorate.checker.strategies.bounds import retransmission_bound as flooding
 from quorate.checker.strategies.traces.replay import replay
 from quorate.models.language import Bag, Fifo, ModelError, Ref
@@ -139,10 +139,8 @@ def takes_resend(protocol):
     return "replicas.resend_commit" in System(protocol).step_names()
 
 
-def test_only_an_unchanged_bundled_protocol_at_fixed_bounds_omits_them():
-    assert not takes_resend(plan_searches(MultiPaxos(), CheckRequest(exactly=True)).protocol)
-    assert takes_resend(plan_searches(MultiPaxos(), CheckRequest()).protocol)
-    assert takes_resend(plan_searches(MultiPaxos(), CheckRequest(exactly=True, never="False")).protocol)
+def test_a_bundled_protocol_and_its_changes_take_them():
+    assert takes_resend(plan_searches(MultiPaxos(), CheckRequest(exactly=True)).protocol)
     for model in (SamePaxos, MultiPaxos.with_process(SameReplica), MultiPaxos.with_network(Fifo(capacity=1))):
         assert takes_resend(model())
 
@@ -161,6 +159,6 @@ def test_the_bundled_protocols_hold_with_their_retransmissions():
     resending = [model for model in models if declared_retransmissions(model)]
     assert MultiPaxos in resending
     for model in resending:
-        protocol = with_retransmissions(model(crashes=1))
+        protocol = model(crashes=1)
         assert compile_model(protocol).uncompiled is None
         assert check(protocol, any_messages=True, exactly=True).verdict is Verdict.HOLDS

@@ -15,7 +15,6 @@ from quorate.checker.core.runs import Search
 from quorate.checker.frontend import compile_model
 from quorate.checker.ir.features import constant_invariants
 from quorate.checker.reporting import brief, result_json, text
-from quorate.checker.semantics.retransmissions import takes_retransmissions
 from quorate.checker.strategies.bounds.frontier import build_scope
 from quorate.models.language import (
     Bag,
@@ -38,7 +37,7 @@ from quorate.models.language import (
     shared,
 )
 from quorate.models.paxos import Paxos
-from quorate.models.paxos.multi_paxos import MultiPaxos, Replica
+from quorate.models.paxos.multi_paxos import MultiPaxos
 from quorate.models.raft import Raft
 
 from ..tiers import thin
@@ -320,12 +319,6 @@ class SameRaft(Raft):
 @pytest.mark.slow
 def test_a_bundled_protocol_and_its_subclass_get_the_same_runs():
     assert plan(Raft()) == plan(SameRaft())
-
-
-def test_a_patched_protocol_takes_its_retransmissions(monkeypatch):
-    assert not takes_retransmissions(MultiPaxos)
-    monkeypatch.setattr(Replica, "decisions", lambda self: {})
-    assert takes_retransmissions(MultiPaxos)
 
 
 def test_only_exact_bounds_omit_a_bundled_protocols_retransmissions():

@@ -16,15 +16,13 @@ from ....models.language import ModelError, Place, Protocol
 from ....models.language.external import is_external
 from ....models.language.never import NEVER_PREFIX
 from ....models.language.protocol import explicit_parameters
-from ....traces import open_recording
 from ...core import Limits, Scale, Violation, assertion_place
 from ...frontend import compile_model
 from ...ir import Assert, walk
-from ...loading.trace_matching import takes_a_retransmission
 from ...parameters.subjects import network_bound_names
 from ...reduction.network_reads import find_closing_step
 from ...semantics.properties import declares_invariants
-from ...semantics.retransmissions import declared_retransmissions, takes_retransmissions, with_retransmissions
+from ...semantics.retransmissions import declared_retransmissions
 from ...strategies import scheduler
 from ...strategies.exhaustive import Engine
 from ...strategies.problem import add_never_property, has_safety_properties
@@ -82,8 +80,6 @@ def plan_searches(protocol: Protocol, request: CheckRequest, share: float = 1.0)
     """
     validate(request)
     protocol, properties = add_never_property(protocol, select_unwaived(protocol, request), request.never)
-    if _adds_retransmissions(protocol, request):
-        protocol = with_retransmissions(protocol)
     bounds = choose_bounds(request)
     network = choose_network(protocol, request)
     if network is not NetworkMode.BOUNDED and _has_uncompiled_steps(protocol):
@@ -276,17 +272,6 @@ def hard_limits(request: CheckRequest) -> Limits:
         return _limits(request)
     limits = replace(_limits(request), is_budget=request.time_limit is None)
     return replace(limits, seconds=watchdog_seconds(request), stillness=scheduler.RUN_SECONDS)
-
-
-def _adds_retransmissions(protocol: Protocol, request: CheckRequest) -> bool:
-    """Return whether a bundled protocol takes the retransmissions that its published counts and checkpoints omit."""
-    model = type(protocol)
-    if takes_retransmissions(model):
-        return False
-    has_counts = is_exact(protocol, request) or choose_network(protocol, request) is NetworkMode.BOTH
-    if not (has_counts or request.checkpoint):
-        return True
-    return request.begin is not None and takes_a_retransmission(open_recording(request.begin), model)
 
 
 def _has_uncompiled_steps(protocol: Protocol) -> bool:

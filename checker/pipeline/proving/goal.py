@@ -31,7 +31,6 @@ from ...engines.symbolic.code.properties import needed_histories
 from ...frontend import check_unused, compile_model
 from ...ir import Broadcast, Program, Send, Sent, walk
 from ...semantics.client_history import RECORDER, RECORDER_LEMMA
-from ...semantics.retransmissions import with_retransmissions
 from .request import ProofRequest
 
 RECORDER_SUMMARIES = {RECORDER_LEMMA: getattr(RecorderLemmas, RECORDER_LEMMA).__doc__}
@@ -112,7 +111,6 @@ class ProofGoal:
 
 def choose_goal(protocol: Protocol, request: ProofRequest) -> ProofGoal:
     """Decide what to prove, and on which model. Raises: `ModelError`."""
-    protocol = with_retransmissions(protocol)
     plain = ProofModel.compile(as_instance_of(with_proofs_defining(type(protocol), request.named), protocol))
     for name in temporal_declarations(type(protocol)).keys() & request.named:
         what = f"{name} is a temporal property, which induction cannot prove"

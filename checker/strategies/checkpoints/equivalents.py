@@ -8,10 +8,8 @@ from ...frontend import compile_model
 from ...ir import Program
 
 _RELEASED = {
-    "quorate.models.zab.zab": "quorate.models.zab._deprecated",
     "quorate.models.zab.election": "quorate.models.zab._released_rules",
     "quorate.models.zab.sync": "quorate.models.zab._released_rules",
-    "quorate.models.raft.lease": "quorate.models.raft._released_lease",
 }
 """The module with the released code for each bundled one, by name, since the checker depends on no protocol."""
 
@@ -22,6 +20,5 @@ def as_released(program: Program) -> Program:
     if not earlier:
         return program
     released_equivalent = import_module(earlier[0]).released_equivalent
-    servers = tuple(cls for cluster in program.clusters for cls in cluster.process.classes)
-    released = released_equivalent(program.cls, servers)
+    released = released_equivalent(program.cls)
     return program if released is None else compile_model(released)

@@ -19,7 +19,6 @@ from ...loading.importing import ModuleScope
 from ...loading.model import WITH, LoadedModel, load
 from ...loading.parameters import defaults, instantiate_model
 from ...parameters import ParameterRole, describe_parameters
-from ...semantics.retransmissions import takes_retransmissions, with_retransmissions
 from ...strategies.bounds.facts import Bounds
 from .encoding import encode_value
 from .opened_files import record_opened_files
@@ -80,7 +79,7 @@ def align_versions(base: Version, candidate: Version) -> tuple[Version, Version]
     # A check would keep a value that counts as the user's, or raise it less.
     base = replace(base, protocol=with_explicit(base.protocol, explicit & base.protocol.parameters.keys()))
     protocol = with_explicit(protocol, explicit & protocol.parameters.keys())
-    return _with_equal_retransmissions(base, replace(candidate, protocol=protocol))
+    return base, replace(candidate, protocol=protocol)
 
 
 def _list_common(source: Protocol, target: Protocol, omitted: set[str]) -> dict[str, object]:
@@ -88,16 +87,6 @@ def _list_common(source: Protocol, target: Protocol, omitted: set[str]) -> dict[
     own = without_derived(type(source), source.parameters)
     names = [name for name in own if name in target.parameters and name not in omitted]
     return {name: own[name] for name in names if type(own[name]) is int and type(target.parameters[name]) is int}
-
-
-def _with_equal_retransmissions(base: Version, candidate: Version) -> tuple[Version, Version]:
-    """Add the retransmissions if one version has them. Only a bundled protocol omits them, which is no difference."""
-    if takes_retransmissions(type(base.protocol)) == takes_retransmissions(type(candidate.protocol)):
-        return base, candidate
-    with base.imported.activate():
-        base = replace(base, protocol=with_retransmissions(base.protocol))
-    with candidate.imported.activate():
-        return base, replace(candidate, protocol=with_retransmissions(candidate.protocol))
 
 
 @dataclass(frozen=True)
@@ -145,7 +134,7 @@ class Versions:
         )
         second = with_explicit(second, given.keys() & second.parameters.keys())
         ignored = tuple(name for name in changed if name not in constants)
-        return _with_equal_retransmissions(Version(self.base, first, own), Version(str(self), second, others, ignored))
+        return Version(self.base, first, own), Version(str(self), second, others, ignored)
 
     def seen(self, text: str) -> str:
         """Replace the paths of temporary copies in `text` by `REVISION:FILE`."""

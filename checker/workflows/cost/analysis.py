@@ -9,11 +9,11 @@ from typing import Any
 
 from ....models.language import ModelError, Protocol, Ref
 from ....models.language.decorators import MethodRole, methods_with_role
-from ....models.language.protocol import cluster_classes
+from ....models.language.protocol import as_instance_of, cluster_classes
 from ....traces import Trace, verify
 from ...core import SelfCheckFailed
 from ...semantics import StepFailed, System
-from ...semantics.retransmissions import with_retransmissions
+from ...semantics.retransmissions import omit_retransmissions
 from .bounds import CostBounds
 from .crash_points import CrashPoints
 from .lockstep import RunPrefix
@@ -95,7 +95,8 @@ def measure_cost(protocol: Protocol, fixed: Collection[str] = (), model: str = "
 
     Raises: `ModelError` if the request and decision decorators are missing, or if no run reaches a decision.
     """
-    name, protocol = model or type(protocol).__name__, with_retransmissions(protocol, is_on=False)
+    name = model or type(protocol).__name__
+    protocol = as_instance_of(omit_retransmissions(type(protocol)), protocol)
     try:
         cost = _CostAnalysis(protocol, CostBounds(protocol, fixed), model).measure(name, states)
     except StepFailed as failed:
