@@ -71,6 +71,8 @@ class Trace(TraceData):
     def causality(self) -> networkx.MultiDiGraph[int]:
         """Return the happens-before graph (Lamport, "Time, Clocks, and the Ordering of Events", 1978).
 
-        Nodes are steps. Edges join consecutive events of a process, and each send to its deliveries.
+        Nodes are steps, and a path means that one happened before the other. Edges join consecutive events of a
+        process, each send to its deliveries, and the change of a field to an action of the protocol that reads it. A
+        lost message has no edge; its send lists it in `lost_json`.
         """
         return build_causality_graph(self)

@@ -107,6 +107,11 @@ def edges(trace: Trace, kind: str) -> list[tuple[int, int]]:
     return sorted((a, b) for a, b, data in trace.causality().edges(data=True) if data["kind"] == kind)
 
 
+def losses(trace: Trace) -> list[tuple[int, int]]:
+    sends = trace.causality().nodes(data="lost_json", default="[]")
+    return [(sent, lost["step"]) for sent, text in sends for lost in json.loads(text)]
+
+
 def test_happens_before_edges(violation: Trace) -> None:
     described = [f"{m.step.process!r} {m.step.name}" for m in violation.moments[1:]]
     assert described == [
@@ -130,7 +135,7 @@ def test_every_event_and_every_receipt_has_its_edges(protocol: type[Protocol], s
     assert all(a < b for a, b in graph.edges())
     for number, moment in enumerate(trace.moments):
         arriving = [d for a, b, d in graph.edges(data=True) if b == number and d["kind"] != "program"]
-        expected = {Kind.RECEIVE: {"message"}, Kind.DUPLICATE: {"message"}, Kind.LOSE: {"loss"}}
+        expected = {Kind.RECEIVE: {"message"}, Kind.DUPLICATE: {"message"}}
         assert {d["kind"] for d in arriving} == expected.get(moment.step.kind, set())
         if moment.step.kind in (Kind.RECEIVE, Kind.DUPLICATE):
             assert len(arriving) == 1
@@ -140,7 +145,7 @@ def test_every_event_and_every_receipt_has_its_edges(protocol: type[Protocol], s
 def test_program_order_is_a_line_for_each_process() -> None:
     trace = walk(Faulty(), 5, 25)
     graph = trace.causality()
-    for actor in {data["actor"] for _, data in graph.nodes(data=True)}:
+    for actor in map(repr, trace.system.refs):
         own = [n for n, data in graph.nodes(data=True) if data["actor"] == actor]
         assert [(a, b) for a, b in edges(trace, "program") if a in own] == list(itertools.pairwise(own))
 
@@ -205,7 +210,7 @@ def test_a_broken_queue_loses_its_newest_messages() -> None:
     trace = run(Ticks(), TICK, TICK, (Kind.LOSE, "number=0"), (Kind.RECEIVE, ""))
     lost = [(sent, lost) for _, sent, _, lost, _ in paths(trace)]
     assert lost == [(1, None)] * 3 + [(2, None), (2, 3), (2, 3)]
-    assert edges(trace, "loss") == [(2, 3), (2, 3)]
+    assert losses(trace) == [(2, 3), (2, 3)]
 
 
 def test_bag_delivers_the_oldest_equal_copy_first() -> None:
@@ -221,7 +226,9 @@ def test_a_duplicate_is_received_twice() -> None:
 def test_a_lost_message_is_not_received() -> None:
     trace = run(Unordered(), TICK, (Kind.LOSE, "number=0"))
     assert edges(trace, "message") == []
-    assert edges(trace, "loss") == [(1, 2)]
+    assert losses(trace) == [(1, 2)]
+    assert not trace.causality().edges
+    assert "e1 -> e2 [" in trace.export("dot")
 
 
 def test_excess_copy_is_merged() -> None:

@@ -79,7 +79,7 @@ class _InFlightMessages:
         self.all += started
         self._in_flight += started
         if moment.state is not None:
-            self._reconcile(number, moment.state, kind)
+            self._reconcile(number, moment.state, kind, has_sent=bool(started))
 
     def _find(self, envelope: Envelope) -> TrackedMessage | None:
         return next((f for f in self._in_flight if f.envelope == envelope), None) or self._forged.get(envelope)
@@ -91,13 +91,14 @@ class _InFlightMessages:
             if leaves:
                 self._in_flight.remove(flight)
 
-    def _reconcile(self, number: int, state: State, kind: Kind) -> None:
+    def _reconcile(self, number: int, state: State, kind: Kind, *, has_sent: bool) -> None:
         """Mark messages that left the network as merged or lost, newest first.
 
         Queues never merge. Outside a loss step, only a disconnection empties them, and it precedes the step's sends.
+        So does a loss between real nodes, which sends them notices.
         """
         held = Counter(self._system.network_semantics.contents(state.network))
-        disconnected = self._queues and kind is not Kind.LOSE
+        disconnected = self._queues and (kind is not Kind.LOSE or has_sent)
         for flight in _find_surplus(reversed(self._in_flight) if disconnected else self._in_flight, held):
             if disconnected or kind is Kind.LOSE:
                 flight.lost = number

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 from collections.abc import Iterator
 from typing import Any
 
@@ -18,10 +19,11 @@ STYLES = {
     "program": 'color="#888888", arrowhead=none, weight=50',
     "message": 'color="#1f5fa8", fontcolor="#1f5fa8", constraint=false',
     "heard": 'color="#1f5fa8", fontcolor="#1f5fa8", arrowhead=empty, constraint=false',
+    "read": 'color="#888888", style=dotted, constraint=false',
     "forged": 'color="#c00000", fontcolor="#c00000", style=dashed, constraint=false',
     "loss": 'color="#b8860b", fontcolor="#b8860b", style=dashed, constraint=false',
 }
-"""Edge attributes for each kind of edge in the happens-before graph."""
+"""Edge attributes for each kind of edge in the happens-before graph, and for a lost message."""
 
 
 def export_dot(trace: TraceData) -> str:
@@ -75,7 +77,15 @@ def _draw_body(trace: TraceData, graph: Any, actors: list[str]) -> Iterator[str]
             above = f"p{numbers[row - 1]}_{column}" if row else f"h{column}"
             yield f"{above} -> e{end} [{STYLES['forged']}, label={quote('forged ' + _wrap(data['message']))}];"
         elif data["kind"] != "program" and {start, end} <= set(numbers):
-            yield f"e{start} -> e{end} [{STYLES[data['kind']]}, label={quote(_wrap(data['message']))}];"
+            yield _draw_edge(start, end, data["kind"], data.get("message", ""))
+    for start in numbers:
+        for lost in json.loads(graph.nodes[start].get("lost_json", "[]")):
+            if lost["step"] in numbers:
+                yield _draw_edge(start, lost["step"], "loss", lost["message"])
+
+
+def _draw_edge(start: int, end: int, kind: str, label: str) -> str:
+    return f"e{start} -> e{end} [{STYLES[kind]}, label={quote(_wrap(label))}];"
 
 
 def _draw_assumption(trace: TraceData) -> Iterator[str]:

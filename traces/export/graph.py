@@ -6,6 +6,7 @@ import hashlib
 import itertools
 import json
 import re
+from collections import defaultdict
 from typing import TYPE_CHECKING, Any
 
 from ..data import TraceData
@@ -16,6 +17,7 @@ from ..explanation.message_flow import track_messages
 from ..stored.document import choose_schema
 from ..stored.files import encode_parameters
 from ..stored.states import encode_envelope, without_generated
+from .causality import list_program_edges, list_read_edges
 
 if TYPE_CHECKING:
     import networkx
@@ -67,8 +69,9 @@ def build_state_path(trace: TraceData, flat: bool = False) -> Graph:
 def build_causality_graph(trace: TraceData) -> Graph:
     """Return the happens-before graph, with a node per step.
 
-    `program` edges join consecutive events of a process, `message` edges join a send to a delivery, and `loss` edges
-    join a send to the loss. `heard` edges join a send to a step whose guard needs the message. The first state is not
+    `program` edges join consecutive events of a process or of the protocol, and `message` edges a send to a delivery.
+    `heard` edges join a send to a step whose guard needs the message, and `read` edges a change of a field to an action
+    of the protocol that reads it. A lost message has no edge, but is in `lost_json` of its send. The first state is not
     an event, so its messages have no edges. All attributes are scalars.
 
     Each faulty process is one node of the kind `faulty`, numbered -1, -2 and so on. It has a `forged` edge for each use
@@ -78,16 +81,11 @@ def build_causality_graph(trace: TraceData) -> Graph:
     for name, node in _number_faulty(trace).items():
         about = {"step": 0, "kind": "faulty", "action": "", "actor": name, "args": {}, "message": ""}
         graph.add_node(node, **_attributes({**about, "label": format_faulty([name])}, True), violates="")
-    last: dict[str, int] = {}
     for step in trace.steps[1:]:
         number, event = step["number"], _describe_event(step) | _time(trace, step)
         graph.add_node(number, **_attributes(event, True), violates=_sanitise(_get_violation(trace, number)))
-        actors = [event["actor"]]
-        if trace.system.nodes and step["kind"] == "action" and step["process"] is None:  # time passes on every node
-            actors = [repr(ref) for ref in trace.system.refs]
-        for earlier in sorted({last[actor] for actor in actors if actor in last}):
-            graph.add_edge(earlier, number, kind="program")
-        last |= dict.fromkeys(actors, number)
+    graph.add_edges_from(list_program_edges(trace), kind="program")
+    graph.add_edges_from(list_read_edges(trace), kind="read")
     _add_messages(graph, trace)
     return graph
 
@@ -97,6 +95,7 @@ def _number_faulty(trace: TraceData) -> dict[str, int]:
 
 
 def _add_messages(graph: Graph, trace: TraceData) -> None:
+    losses = defaultdict[int, list[Json]](list)
     for flight in track_messages(trace):
         if flight.sent == 0 and not flight.forged:
             # Messages in the first state have no send event.
@@ -113,7 +112,9 @@ def _add_messages(graph: Graph, trace: TraceData) -> None:
                 kind = "heard"
             graph.add_edge(start, used, **_attributes({"kind": kind, **ends}, True))
         if flight.lost is not None:
-            graph.add_edge(flight.sent, flight.lost, **_attributes({"kind": "loss", **ends}, True))
+            losses[flight.sent].append({**ends, "step": flight.lost})
+    for sent, lost in losses.items():
+        graph.nodes[sent].update(_flatten({"lost": lost}))
 
 
 def _create_graph(trace: TraceData, flat: bool) -> Graph:
