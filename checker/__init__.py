@@ -21,6 +21,7 @@ if TYPE_CHECKING:
     from .strategies.traces.trace_migration import Refound, refind
     from .workflows.mutation.analysis import mutate
     from .workflows.mutation.result import Fate, Mutation
+    from .workflows.saved_traces import load_trace
 else:
     _EXPORTS = {
         "strategies.traces.trace_migration": ("Refound", "refind"),
@@ -35,6 +36,7 @@ else:
         "core.results.proof": ("Answer", "Proof", "ProofOutcome"),
         "workflows.mutation.analysis": ("mutate",),
         "workflows.mutation.result": ("Fate", "Mutation"),
+        "workflows.saved_traces": ("load_trace",),
     }
 
     def __getattr__(name):
@@ -66,6 +68,7 @@ __all__ = [
     "bmc",
     "check",
     "check_for",
+    "load_trace",
     "mutate",
     "prove",
     "refind",

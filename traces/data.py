@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import os
+import sys
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from decimal import Decimal
@@ -72,7 +74,7 @@ class TraceData:
         """The model's command-line name, or `module:Class` if it has none."""
         protocol = type(self.system.protocol)
         classes = (source_class(protocol), *substituted_processes(protocol))
-        return self.model or " --with ".join(f"{cls.__module__}:{cls.__qualname__}" for cls in classes)
+        return self.model or " --with ".join(map(_name_class, classes))
 
     @cached_property
     def steps(self) -> list[dict[str, Any]]:
@@ -157,6 +159,13 @@ class TraceData:
         """The formatted `watched` values after each step. Raises: `ModelError` for an invalid expression."""
         watch = WatchList(self.system, self.watched)
         return [watch.evaluate(moment.state) for moment in self.moments]
+
+
+def _name_class(cls: type) -> str:
+    where = cls.__module__
+    if where == "__main__" and (script := getattr(sys.modules[where], "__file__", None)):
+        where = os.path.relpath(script)  # no other process can import it by that name
+    return f"{where}:{cls.__qualname__}"
 
 
 def encode_moment(

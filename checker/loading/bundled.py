@@ -66,6 +66,14 @@ def _modules(*family: str) -> dict[str, str]:
     return {name: ".".join((models.__name__, *family, name)) for name in names if not name.startswith("_")}
 
 
+def is_qualified(name: str) -> bool:
+    """Return whether a name is that of a bundled class in Python, such as `quorate.models.raft.raft:Raft`."""
+    module, _, class_name = name.partition(":")
+    parts = module.split(".")
+    is_module = all(part.isidentifier() for part in parts) and parts[-1] != "py"  # a file is anybody's code
+    return is_module and class_name.isidentifier() and module.startswith(f"{models.__name__}.")
+
+
 def canonical(name: str) -> str:
     """Normalise a name to lower case with underscores."""
     return name.replace("-", "_").lower()

@@ -127,8 +127,8 @@ def load(name: str, candidates: Iterable[str] = ()) -> LoadedModel:
 def load_recorded(name: str, candidates: Sequence[str] = ()) -> LoadedModel:
     """Load the model named in a trace file. Raise `ModelError` if that would import user code."""
     model, *recorded = name.split(WITH)
-    if is_bundled(model) and (candidates or not recorded):
-        return load(model, candidates)
+    if is_bundled(model) and (candidates or all(map(bundled.is_qualified, recorded))):
+        return load(model, candidates or recorded)
     raise ModelError(
         "needs-model",
         f"the trace was recorded from {name}, which is not a bundled model",
@@ -147,6 +147,8 @@ def options_for(name: str) -> list[str]:
 def is_bundled(name: str) -> bool:
     """Return whether `name` refers to a bundled model."""
     module, _, class_name = name.partition(":")
+    if bundled.is_qualified(name):
+        return True
     if class_name and bundled.canonical(module) in bundled.LATER_NAMES and can_import(module):
         return False
     return name.startswith(bundled.MUTANT_PREFIX) or bundled.canonical(module) in bundled.names()

@@ -11,7 +11,7 @@ from typing import NamedTuple
 
 from ...models.language import ModelError, Protocol
 from ...models.language.external import Implementation, is_external
-from ...traces import Recording, Replayed, open_recording, recorded_parameters
+from ...traces import Recording, Replayed, Source, Trace, open_recording, read, recorded_parameters
 from ..frontend import compile_model
 from ..loading.excess import with_named_excess
 from ..loading.model import LoadedModel, load, load_recorded, options_for
@@ -57,6 +57,37 @@ def read_trace_prefix(named: str | None) -> Recording | None:
     return read_saved_trace(Path(match[1])).until(int(match[2])) if match else read_saved_trace(Path(named))
 
 
+def load_trace(trace: Source, model: type[Protocol] | Protocol | None = None) -> Trace:
+    """Load a saved trace with its model: `load_trace("bug.json", Tickets)`.
+
+    The result is the recorded run, at the recorded parameters, even if the model has been fixed since. A bundled model
+    can be left out. No other is ever imported because a trace names it. Of an instance, only the class counts.
+
+    Raises: `ModelError` if the trace is unreadable or invalid, needs a model, or has states that do not fit it.
+    """
+    if isinstance(trace, str) and not trace.lstrip("\ufeff \t\r\n").startswith("{"):
+        trace = Path(trace)
+    recording = read_saved_trace(trace) if isinstance(trace, Path) else open_recording(trace)
+    if isinstance(model, Protocol):
+        model = type(model)
+    try:
+        model = model or load_recorded(recording.header.model).model
+    except ModelError as error:
+        if error.code != "needs-model":
+            raise
+        advice = f"pass its class: load_trace(trace, {recording.header.name})"
+        raise ModelError(error.code, error.what, because=error.because, instead=advice) from None
+    return read(recording, _build_system(recording, model))
+
+
+def _build_system(recording: Recording, model: type[Protocol]) -> System:
+    model = with_recorded_proofs(model, recording)
+    protocol = model(**recorded_parameters(recording.header, model))
+    if not is_external(protocol):
+        compile_model(protocol)
+    return System(protocol)
+
+
 class ModelResolver:
     """A resolver from traces to models: the model that the user named, or else the bundled one in the trace.
 
@@ -81,12 +112,7 @@ class ModelResolver:
 
     def system(self, recording: Recording) -> System:
         """Return the trace's model at the recorded parameters. Raises: `ModelError` if unknown or incompatible."""
-        loaded = self.model(recording)
-        model = with_recorded_proofs(loaded.model, recording)
-        protocol = model(**recorded_parameters(recording.header, model))
-        if not is_external(protocol):
-            compile_model(protocol)
-        return System(protocol)
+        return _build_system(recording, self.model(recording).model)
 
     def model(self, recording: Recording) -> LoadedModel:
         """Return the model to replay a trace on.

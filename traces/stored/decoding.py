@@ -7,7 +7,7 @@ from typing import Any
 
 from ...checker.semantics import PropertyFailed, System
 from ...checker.semantics.recovery import RecoveryScope
-from ...models.language import ModelError
+from ...models.language import ModelError, Protocol
 from ..errors import TraceError, join_pointer
 from ..moments import Moment
 from ..replaying.violations import explained
@@ -17,8 +17,16 @@ from .states import decode_envelopes, decode_state, sort_envelopes
 from .steps import decode_step
 
 
-def read(source: Source, system: System) -> Trace:
-    """Read a trace of `system`. Raises: `TraceError` if the file is invalid, `OSError` if it is unreadable."""
+def read(source: Source, system: Protocol | System) -> Trace:
+    """Read a trace of a protocol with the recorded parameters. `quorate.checker.load_trace` supplies those.
+
+    Raises: `TraceError` if the file is invalid or does not fit the protocol; `OSError` if it is unreadable.
+    """
+    if isinstance(system, type):
+        what = f"read needs an instance of {system.__name__}, and got the class"
+        raise ModelError("needs-model", what, instead=f"call quorate.checker.load_trace(source, {system.__name__})")
+    if isinstance(system, Protocol):
+        system = System(system)
     recording = open_recording(source)
     header = recording.header
     try:
