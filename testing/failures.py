@@ -22,10 +22,15 @@ from ..traces import Replayed
 def report_warnings(case: ReportCase, file: str, line: int) -> None:
     """Issue a check's warnings at the given source location, so that pytest lists them in its summary."""
     for text in (warning.named for warning in list_unaccepted(case.warnings)):
-        try:
-            warnings.warn_explicit(escape_commands(f"quorate: {case.name}: {text}"), UserWarning, file, line)
-        except UserWarning as warning:  # `-W error` must not change the verdict
-            warnings.showwarning(warning, UserWarning, file, line)
+        show_warning(f"{case.name}: {text}", file, line)
+
+
+def show_warning(text: str, file: str, line: int) -> None:
+    """Add a warning to pytest's summary."""
+    try:
+        warnings.warn_explicit(escape_commands(f"quorate: {text}"), UserWarning, file, line)
+    except UserWarning as warning:  # `-W error` must not change the verdict
+        warnings.showwarning(warning, UserWarning, file, line)
 
 
 def report_failure(case: ReportCase, folder: Path | None) -> str:
