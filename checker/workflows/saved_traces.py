@@ -37,8 +37,21 @@ def find_trace_files(paths: tuple[Path, ...]) -> Iterator[TracePath]:
     for path in paths:
         files = sorted(path.glob("*.json")) if path.is_dir() else [path]
         if not files:
-            raise ModelError("bad-trace", f"there is no trace in {path}", because="no file in it ends in .json")
+            raise _empty_folder_error(path)
         yield from (TracePath(file, path.is_dir()) for file in files)
+
+
+def _empty_folder_error(folder: Path) -> ModelError:
+    # `quorate ci` has a subfolder for each check. Each may need another model, so they are not replayed together.
+    subfolders = sorted({str(file.parent) for file in folder.glob("*/*.json")})
+    if not subfolders:
+        return ModelError("bad-trace", f"there is no trace in {folder}", because="no file in it ends in .json")
+    return ModelError(
+        "bad-trace",
+        f"{folder} has .json files only in its subfolders",
+        because="a folder stands for the traces directly in it, since each check has its own",
+        instead=f"name {' or '.join(map(shlex.quote, subfolders))}; quorate ci --only-kept replays those of all checks",
+    )
 
 
 def read_saved_trace(path: Path) -> Recording:

@@ -97,3 +97,12 @@ def test_inconsistent_cluster_size_is_rejected(quorate: Quorate, kept: Path) -> 
     result = quorate("replay", kept, "--model", "votes.py")
     assert result.exit_code == 2
     assert mentions(result.stderr, "error[bad-trace]", "/parameters/voters", 2, 10**12)
+
+
+@pytest.mark.parametrize("command", [("replay",), ("traces", "update")])
+def test_a_folder_of_subfolders_names_them(quorate: Quorate, kept: Path, command: tuple[str, ...]) -> None:
+    (kept.parent / "my check").mkdir()
+    kept.rename(kept.parent / "my check" / kept.name)
+    result = quorate(*command, "traces", "--model", "votes.py")
+    assert result.exit_code == 2
+    assert mentions(result.stderr, "error[bad-trace]", "name 'traces/my check'")
