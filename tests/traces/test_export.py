@@ -17,8 +17,20 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from quorate.checker.semantics import Outcome
-from quorate.models.language import ModelError, Protocol
+from quorate.models.language import (
+    Bag,
+    Cluster,
+    ModelError,
+    Process,
+    Protocol,
+    action,
+    cluster,
+    durable,
+    message,
+    receive,
+)
 from quorate.traces import EXPORTERS, Trace, explained
+from quorate.traces.explanation.message_flow import TrackedMessage
 from quorate.traces.export.dot import quote
 from quorate.traces.export.fold import MAX_DRAWN_STEPS
 from quorate.traces.export.itf import sanitise_names
@@ -307,3 +319,44 @@ def test_long_dot_diagram_is_elided() -> None:
     }
     assert {int(n) for n in re.findall(r"e(\d+)\b", text)} == events
     assert f"… {2 * MAX_DRAWN_STEPS} steps are left out …" in text
+
+
+@message
+class Beat:
+    pass
+
+
+class Drummer(Process):
+    is_up: bool = durable(False)
+
+    @action
+    def beat(self) -> None:
+        self.broadcast(Beat())
+
+    @receive
+    def on_beat(self, m: Beat) -> None:
+        self.is_up = not self.is_up
+
+
+class Endless(Protocol):
+    drummers: Cluster[Drummer] = cluster(2)
+    network = Bag(copies=1, loses=True)
+
+
+@pytest.mark.parametrize("form", ["script", "text", "html", "svg", "mermaid", "dot", "graphml-events"])
+def test_no_export_scans_all_messages_at_each_step(form: str, monkeypatch: pytest.MonkeyPatch) -> None:
+    reads = []
+
+    def count_read(flight: TrackedMessage, name: str) -> object:
+        reads.append(name)
+        return object.__getattribute__(flight, name)
+
+    def count_reads(steps: int) -> int:
+        trace = walk(Endless(), 0, steps)
+        assert trace.length == steps
+        reads.clear()
+        trace.export(form)
+        return len(reads)
+
+    monkeypatch.setattr(TrackedMessage, "__getattribute__", count_read, raising=False)
+    assert count_reads(400) < 5 * count_reads(100)

@@ -240,3 +240,13 @@ def test_excess_copy_is_merged() -> None:
 def test_message_set_attributes_deliveries_to_the_first_send() -> None:
     trace = run(Kept(), TICK, TICK, (Kind.RECEIVE, "number=0"), (Kind.RECEIVE, "number=0"))
     assert edges(trace, "message") == [(1, 3), (1, 4)]
+
+
+def test_gml_keeps_the_text_of_each_label(violation: Trace) -> None:
+    for graph in (violation.to_networkx(flat=True), violation.causality()):
+        again = nx.parse_gml(nx.generate_gml(graph))
+        assert [text for _, text in again.nodes(data="text")] == [label for _, label in graph.nodes(data="label")]
+
+
+def test_dot_keeps_an_entity_as_written(violation: Trace) -> None:
+    assert "a&amp;lt;b is violated" in replace(violation, violated="a&lt;b").export("dot")

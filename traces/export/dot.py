@@ -43,8 +43,9 @@ def export_dot(trace: TraceData) -> str:
 
 
 def quote(text: str) -> str:
-    """Quote text as a literal DOT string."""
-    escaped = text.replace("\\", "\\\\").replace('"', '\\"').replace("\r", " ").replace("\n", "\\n")
+    """Quote text as a literal DOT string. Graphviz decodes HTML entities in every label."""
+    escaped = text.replace("&", "&amp;")
+    escaped = escaped.replace("\\", "\\\\").replace('"', '\\"').replace("\r", " ").replace("\n", "\\n")
     return '"' + "".join(c if c.isprintable() else " " for c in escaped) + '"'
 
 

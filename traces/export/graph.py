@@ -40,11 +40,12 @@ _STUTTER: dict[str, Any] = {
 def build_state_path(trace: TraceData, flat: bool = False) -> Graph:
     """Return a graph with a node per state, numbered from 0, and an edge per step.
 
-    Nodes have `step`, `fingerprint`, `label`, `violates` (a property name) and `state`. Edges have `action`, `kind`,
-    `actor`, `args`, `message`, `src`, `dst`, `sent` and `changed`. With `flat`, nested values become JSON text under
-    keys such as `state_json`, and no value is None. A step that has them also has `heard`, `forged` and `crash`, as in
-    a trace file. With a Byzantine fault, the graph attribute `faulty` names the faulty processes. With timers, nodes
-    and edges have a `time`.
+    Nodes have `step`, `fingerprint`, `label`, its copy `text`, `violates` (a property name) and `state`. Edges have
+    `action`, `kind`, `actor`, `args`, `message`, `src`, `dst`, `sent` and `changed`.
+
+    With `flat`, nested values become JSON text under keys such as `state_json`, and no value is None. A step that has
+    them also has `heard`, `forged` and `crash`, as in a trace file. With a Byzantine fault, the graph attribute
+    `faulty` names the faulty processes. With timers, nodes and edges have a `time`.
 
     A lasso has the graph attribute `loop`, the node to which its last edge returns. That edge has the kind `stutter` if
     the loop has no steps.
@@ -80,7 +81,7 @@ def build_causality_graph(trace: TraceData) -> Graph:
     graph = _create_graph(trace, True)
     for name, node in _number_faulty(trace).items():
         about = {"step": 0, "kind": "faulty", "action": "", "actor": name, "args": {}, "message": ""}
-        graph.add_node(node, **_attributes({**about, "label": format_faulty([name])}, True), violates="")
+        graph.add_node(node, **_attributes({**about, **_label(format_faulty([name]))}, True), violates="")
     for step in trace.steps[1:]:
         number, event = step["number"], _describe_event(step) | _time(trace, step)
         graph.add_node(number, **_attributes(event, True), violates=_sanitise(_get_violation(trace, number)))
@@ -103,10 +104,11 @@ def _add_messages(graph: Graph, trace: TraceData) -> None:
         message = encode_envelope(trace.system, flight.envelope)
         ends = {"message": format_encoded_message(message), "src": message["src"], "dst": message["dst"]}
         start = _number_faulty(trace)[message["src"]] if flight.forged else flight.sent
+        received = set(flight.received)
         for used in flight.used:
             if flight.forged:
                 kind = "forged"
-            elif used in flight.received:
+            elif used in received:
                 kind = "message"
             else:
                 kind = "heard"
@@ -142,11 +144,16 @@ def _describe_node(trace: TraceData, step: dict[str, Any]) -> dict[str, Json]:
     return {
         "step": number,
         "fingerprint": fingerprint(state),
-        "label": f"{number}: {_format_label(trace, step)}",
+        **_label(f"{number}: {_format_label(trace, step)}"),
         "violates": _get_violation(trace, number),
         "state": without_generated(state) if state else {},
         **_time(trace, step),
     }
+
+
+def _label(text: str) -> dict[str, str]:
+    # Graph viewers show `label`. GML reserves that name, so `networkx.write_gml` keeps only `text`.
+    return {"label": text, "text": text}
 
 
 def _time(trace: TraceData, step: dict[str, Any]) -> dict[str, Any]:
@@ -170,7 +177,7 @@ def _describe_event(step: dict[str, Any]) -> dict[str, Any]:
         "actor": step["process"] or ENVIRONMENT,
         "args": step["arguments"],
         "message": format_encoded_message(step["message"]) if step["message"] else "",
-        "label": f"{step['number']}: {format_encoded_step(step)}",
+        **_label(f"{step['number']}: {format_encoded_step(step)}"),
         **{name: step[name] for name in ("heard", "forged", "crash") if name in step},
     }
 

@@ -45,8 +45,8 @@ def list_events(trace: TraceData) -> list[Event]:
     listed = any(hasattr(operation, "seen") for operation in past)
     keys = list(dict.fromkeys(getattr(operation, "key", None) for operation in past))
     timed = []
+    numbers = _ValueNumbering(past)
     for operation in past:
-        numbers = _ValueNumbering(past)
         if operation in failed:
             events = _list_failed_events(operation, numbers)
         else:

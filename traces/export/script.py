@@ -3,14 +3,16 @@
 from __future__ import annotations
 
 import json
+from collections import defaultdict
 from collections.abc import Iterator
+from dataclasses import dataclass, field
 from typing import Any
 
 from ...checker.semantics.timers.timing import declared_only
 from ...models.language import ModelError
 from ..data import TraceData
 from ..display.encoded_values import format_encoded_step
-from ..explanation.message_flow import TrackedMessage, track_messages
+from ..explanation.message_flow import track_messages
 from ..stored.document import is_extended
 from ..stored.files import encode_parameters
 from ..stored.states import encode_envelope
@@ -22,6 +24,17 @@ EXTENDED_SCHEMA = "quorate.script/2"
 """The format of a script whose trace needs version 2 of the trace format."""
 
 _STEP_KEYS = ("number", "kind", "action", "process", "arguments")
+
+
+@dataclass
+class _MessageEvents:
+    """The messages of one step, each with its id."""
+
+    sent: list[dict[str, Any]] = field(default_factory=list)
+    received: list[dict[str, Any]] = field(default_factory=list)
+    lost: list[dict[str, Any]] = field(default_factory=list)
+    heard: list[dict[str, Any]] = field(default_factory=list)
+    forged: list[dict[str, Any]] = field(default_factory=list)
 
 
 def export_script(trace: TraceData) -> str:
@@ -57,33 +70,33 @@ def _encode_header(trace: TraceData) -> dict[str, Any]:
 
 
 def _encode_steps(trace: TraceData) -> Iterator[dict[str, Any]]:
-    numbered = dict(enumerate(track_messages(trace), 1))
+    events = defaultdict[int, _MessageEvents](_MessageEvents)
+    for identity, flight in enumerate(track_messages(trace), 1):
+        message = {"id": identity, **encode_envelope(trace.system, flight.envelope)}
+        events[flight.sent].sent.append(message)
+        if flight.lost is not None:
+            events[flight.lost].lost.append(message)
+        for number in flight.received:
+            events[number].received.append(message)
+        for number in dict.fromkeys(flight.heard):
+            events[number].heard.append(message)
+        if flight.forged:
+            for number in flight.used:
+                events[number].forged.append(message)
     for step in trace.steps[1:]:
-        number = step["number"]
-        lost = [at for at, flight in numbered.items() if flight.lost == number]
-        taken = lost if step["kind"] == "lose" else [at for at, flight in numbered.items() if number in flight.received]
-        used = [
-            (_encode_message(trace, at, flight), flight) for at, flight in numbered.items() if number in flight.used
-        ]
-        extended = {
-            "forged": [message for message, flight in used if flight.forged],
-            "heard": [message for message, flight in used if number in flight.heard],
-            "crash": step.get("crash"),
-        }
+        own = events[step["number"]]
+        taken = own.lost if step["kind"] == "lose" else own.received
+        extended = {"forged": own.forged, "heard": own.heard, "crash": step.get("crash")}
         yield {
             **{name: step[name] for name in _STEP_KEYS},
             "text": format_encoded_step(step),
-            "message": _encode_message(trace, taken[0], numbered[taken[0]]) if taken else None,
+            "message": taken[0] if taken else None,
             **{name: value for name, value in extended.items() if value},
-            "sent": [_encode_message(trace, at, flight) for at, flight in numbered.items() if flight.sent == number],
-            "lost": lost,
+            "sent": own.sent,
+            "lost": [message["id"] for message in own.lost],
             "state": _process_fields(step["state"]).get(step["process"]),
         }
 
 
 def _process_fields(state: dict[str, Any] | None) -> dict[str, Any]:
     return {name: declared_only(fields) for name, fields in state["processes"].items()} if state else {}
-
-
-def _encode_message(trace: TraceData, number: int, flight: TrackedMessage) -> dict[str, Any]:
-    return {"id": number, **encode_envelope(trace.system, flight.envelope)}

@@ -142,9 +142,12 @@ def annotate_steps(
 
     With `budgets`, the changes include how many faults are left.
     """
-    flown = track_messages(trace)
+    losses: dict[int, list[dict[str, Any]]] = {}
+    for flight in track_messages(trace):
+        if flight.lost is not None:
+            losses.setdefault(flight.lost, []).append(encode_envelope(trace.system, flight.envelope))
     for before, step in itertools.pairwise(trace.steps):
-        lost = [encode_envelope(trace.system, f.envelope) for f in flown if f.lost == step["number"]]
+        lost = losses.get(step["number"], [])
         notes = [
             *format_circumstances(step),
             *describe_calls(trace.intervals, step["number"]),

@@ -41,9 +41,10 @@ def list_arrows(trace: TraceData, visible: Collection[int]) -> Iterator[MessageA
             continue
         text = format_envelope(encode_envelope(trace.system, flight.envelope))
         source, target = repr(flight.envelope.source), repr(flight.envelope.target)
+        received = set(flight.received)
         for number in flight.used:
             if number in visible:
-                user, verb = trace.steps[number]["process"], "received" if number in flight.received else "heard"
+                user, verb = trace.steps[number]["process"], "received" if number in received else "heard"
                 tooltip = f"{text}, {'forged and ' if flight.forged else ''}{verb} in step {number}"
                 yield MessageArrow("forged" if flight.forged else "received", sent, number, source, user, tooltip)
         if flight.lost is not None and flight.lost in visible:
