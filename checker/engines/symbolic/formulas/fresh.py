@@ -137,7 +137,7 @@ class VariableFactory:
                 self._constrain(length >= 0, at)
                 self.context.ranges.record(length, 0)
             item = self._function(type_.item, f"{name}.item", at, make_fresh(INTEGER, "index"))
-            return v.SymArray(length, lambda i: item(v.to_term(i, INTEGER)))
+            return v.SymArray(length, v.once_per_index(lambda i: item(v.to_term(i, INTEGER))))
         length = self._cases(range(most + 1), f"{name}.length", at)
         return v.SymSequence(length, tuple(self._value(type_.item, f"{name}.{i}", at) for i in range(most)))
 

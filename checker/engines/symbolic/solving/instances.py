@@ -22,7 +22,7 @@ from .minimize import minimize_model
 from .queries import SolverResult
 
 INSTANCE_COUNT = 2
-"""Instances tried: the given parameters, then each unbounded parameter increased by one."""
+"""Instances tried: the given parameters, then each unbounded one increased by one. If both are too large, each is 1."""
 
 SMALL_CLUSTER = 5
 """A cluster of any size is searched for a counterexample at each size up to this."""
@@ -76,20 +76,32 @@ def instances(protocol: Protocol, induction: Induction) -> Iterator[SmallInstanc
     if not induction.context.free:
         yield SmallInstance(protocol, induction)
         return
+    context, has_instance = induction.context, False
     for more in range(INSTANCE_COUNT):
-        try:
-            small = protocol.with_parameters(**_enlarge_parameters(induction.context, protocol, more))
-            bounded = replace(induction.context, parameters=dict(small.parameters), free=frozenset(), sparse=True)
-            instance = SmallInstance(small, induction.at(bounded))
-            # Enumerate the domains now, to detect an instance that is too large.
-            list(instance.induction.kinds)
-            instance.induction.some_state()
-            instance.induction.prepare()
-        except ModelError as error:
-            if error.code not in ("too-many-values", "does-not-fit"):
-                raise
-            continue
-        yield instance
+        if instance := _encode_instance(protocol, induction, _enlarge_parameters(context, protocol, more)):
+            has_instance = True
+            yield instance
+    if not has_instance:  # without one, no obligation gets a counterexample
+        least = {name: min(value, 1) for name, value in _enlarge_parameters(context, protocol, 0).items()}
+        if instance := _encode_instance(protocol, induction, least):
+            yield instance
+
+
+def _encode_instance(protocol: Protocol, induction: Induction, values: Mapping[str, int]) -> SmallInstance | None:
+    """Return the instance with these values of the unbounded parameters, unless it is too large or does not fit."""
+    try:
+        small = protocol.with_parameters(**values)
+        bounded = replace(induction.context, parameters=dict(small.parameters), free=frozenset(), sparse=True)
+        instance = SmallInstance(small, induction.at(bounded))
+        # Enumerate the domains now, to detect an instance that is too large.
+        list(instance.induction.kinds)
+        instance.induction.some_state()
+        instance.induction.prepare()
+    except ModelError as error:
+        if error.code not in ("too-many-values", "does-not-fit"):
+            raise
+        return None
+    return instance
 
 
 def other_cluster_sizes(protocol: Protocol, context: EncodingContext) -> Iterator[Protocol]:

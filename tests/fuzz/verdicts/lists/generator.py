@@ -150,14 +150,22 @@ STEPS = [
     "for {x} in {source}:\n    if {test}:\n        self.flag = True\n        if {test}:\n            continue\n"
     "        break",
 ]
+ONLY_STEPS = [
+    "self.out = only({number} for {x} in {source} if {test})",
+    "self.out = only(({x} for {x} in {source} if {test}), default={name})",
+    "self.out = only({x} for {x} in {unordered} if {test})",
+    "self.out = only((min({x}, 1) for {x} in {unordered} if {test}), default=0)",
+    "self.out = only(({node}.level for {node} in self.nodes if {node}.is_on), default=0)",
+    "self.copy = [only(({y} for {y} in self.seen if {y} > {x}), default=0) for {x} in {source}]",
+]
 FORMS = {"list": LISTS, "source": SOURCES, "unordered": UNORDERED, "number": NUMBERS, "test": TESTS}
 PLAIN_FORMS = 3
 """This many forms at the start of each table nest little, and end the recursion."""
 
 
-def generate(seed):
+def generate(seed, steps=STEPS):
     random = Random(seed)
-    return with_step(_expand(random.choice(STEPS), random, names=["self.n", "self.out"], depth=0))
+    return with_step(_expand(random.choice(steps), random, names=["self.n", "self.out"], depth=0))
 
 
 def with_step(body):

@@ -25,7 +25,7 @@ from quorate.models.language import ModelError
 
 from ....codegen.lower.harness import load
 from ....tiers import thin
-from .generator import generate, with_step
+from .generator import ONLY_STEPS, generate, with_step
 
 OUTPUTS = ("flag", "out", "copy")
 SIZES = [{"nodes": 2}, {"nodes": 3}, {"nodes": 4}]
@@ -107,6 +107,14 @@ def judge(source, folder, states=4):
 def test_a_generated_step_has_the_outcome_of_the_reference_engine(tmp_path, start):
     counts = sum((judge(generate(seed), tmp_path) for seed in range(start, start + 30)), Counter())
     assert counts["encoded"] >= 15
+    assert counts["exact"] >= 10 * (counts["open"] + counts["undecided"])
+
+
+@thin("0")
+@pytest.mark.parametrize("start", range(0, 120, 10))
+def test_only_has_the_outcome_of_the_reference_engine(tmp_path, start):
+    counts = sum((judge(generate(seed, ONLY_STEPS), tmp_path) for seed in range(start, start + 10)), Counter())
+    assert counts["encoded"] >= 4
     assert counts["exact"] >= 10 * (counts["open"] + counts["undecided"])
 
 
