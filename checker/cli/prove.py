@@ -61,6 +61,13 @@ if TYPE_CHECKING:
 @options.names("--any", "Prove for any size of these clusters or symbol classes.", "any_number")
 @click.option("--k", type=click.IntRange(min=1), default=1, show_default=True, help="Depth of k-induction.")
 @options.solver
+@click.option(
+    "--time",
+    "seconds",
+    callback=options.as_seconds,
+    metavar="TIME",
+    help="Stop the whole command after this time, and report the open obligations: 90 (s), 5m, 2h.",
+)
 @click.option("--jobs", type=click.IntRange(min=1), metavar="N", help="Solver processes. Default: one per core.")
 @click.option("-v", "--verbose", is_flag=True, help="Print every obligation and the whole counterexample of a failure.")
 @options.reporting
@@ -79,6 +86,7 @@ def command(
     any_number: tuple[str, ...],
     k: int,
     time_limit: float | None,
+    seconds: float | None,
     seed: int,
     jobs: int | None,
     **report: Any,
@@ -121,6 +129,7 @@ def command(
             any=any_number,
             k=k,
             time_limit=time_limit,
+            seconds=seconds,
             seed=seed,
             jobs=jobs,
             houdini=houdini,

@@ -15,6 +15,7 @@ from ..core.results.proof import (
     InductionGap,
     KeptBound,
     Obligation,
+    Obstacle,
     Proof,
     ProofNews,
     ProofOutcome,
@@ -62,25 +63,26 @@ def brief_report(account: ProofReport, explain: Callable[[Trace], InductionGap])
     proof = account.proof
     if proof.outcome is not ProofOutcome.NOT_PROVED:
         return report(account)
-    if proof.open_runs and not (proof.failures or proof.interrupted):
+    if proof.open_runs and not (proof.failures or proof.is_cut_short):
         blocks = [headline(proof), format_open_runs(proof), format_other_warnings(proof)]
         return "\n\n".join(filter(None, blocks))
     rows = [("proved", ", ".join(proof.proved))] if proof.proved else []
     if run := format_refuting_run(proof):  # a reachable state says more than a counterexample to induction
         rows += limit_rows(proof)
-        rows += _open_rows(proof) if proof.interrupted else []
+        rows += _open_rows(proof) if proof.is_cut_short else []
         rows.append(("next", "decide whether the run below is intended; if so, add lemmas of your own"))
         rows += _warning_rows(proof)
         return f"{headline(proof)}\n\n{format_labelled_rows(rows)}\n\n{run}"
-    if proof.interrupted:
-        rows += [("stopped", f"interrupted while {proof.stage or 'proving'}"), ("so far", _describe_progress(proof))]
+    if proof.is_cut_short:
+        cause = proof.out_of_time or "interrupted"
+        rows += [("stopped", f"{cause} while {proof.stage or 'proving'}"), ("so far", _describe_progress(proof))]
     trace = proof.failure and proof.failure.trace
-    if proof.failure or not proof.interrupted:
+    if proof.failure or not proof.is_cut_short:
         rows.append(("reason", reason(proof)))
     if trace and trace.from_anywhere:
         assert proof.failure is not None
         rows += _gap_rows(trace, explain(trace), proof.failure.obligation.property)
-    elif proof.failure or not proof.interrupted:
+    elif proof.failure or not proof.is_cut_short:
         rows.append(("next", _next_step(proof)))
     rows += _open_rows(proof)
     rows += limit_rows(proof)
@@ -98,6 +100,9 @@ def brief_report(account: ProofReport, explain: Callable[[Trace], InductionGap])
 
 def format_news(news: ProofNews, explain: Callable[[Trace], InductionGap]) -> str:
     """Format what a user can act on while the proof goes on."""
+    if isinstance(news, Obstacle):
+        advice = f"\n  to avoid that, {news.advice}" if news.advice else ""
+        return f"no verdict yet: the proof tries to keep some bounds; without them, {news.problem}{advice}"
     if isinstance(news, KeptBound):
         return _format_kept_bound(news)
     if not news.from_anywhere:

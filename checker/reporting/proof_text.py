@@ -92,8 +92,9 @@ def reason(proof: Proof) -> str:
         return _with_others(_describe_counterexample(proof, proof.failures[0]), proof.failures)
     if proof.open_runs:
         return proof.open_runs[0].finding
-    if proof.interrupted:
-        return f"interrupted after {pluralise(len(proof.outcomes) - len(undecided), 'obligation')}"
+    if proof.is_cut_short:
+        cause = proof.out_of_time or "interrupted"
+        return f"{cause} after {pluralise(len(proof.outcomes) - len(undecided), 'obligation')}"
     if proof.unfinished_search:
         return proof.unfinished_search
     if undecided:
@@ -254,7 +255,8 @@ def has_stopped(proof: Proof) -> bool:
     if proof.outcome is not ProofOutcome.NOT_PROVED:
         return False
     is_undecided = any(outcome.answer is Answer.UNKNOWN for outcome in proof.outcomes)
-    return proof.interrupted or is_undecided or any(warning.code is Code.INFERENCE_FAILED for warning in proof.warnings)
+    has_given_up = any(warning.code is Code.INFERENCE_FAILED for warning in proof.warnings)
+    return proof.is_cut_short or is_undecided or has_given_up
 
 
 def _open_obligations(proof: Proof) -> str:

@@ -5,10 +5,13 @@ from pathlib import Path
 
 import pytest
 
+from quorate import checker
 from quorate.checker.cli import progress
 from quorate.checker.engines.symbolic.deadline import Work
-from quorate.checker.pipeline.proving import repairs, status
+from quorate.checker.pipeline.proving import induction, repairs, status
+from quorate.checker.runtime.deadline import Deadline
 from quorate.checker.semantics.client_history import RECORDER_LEMMA
+from quorate.models.two_phase_commit import TwoPhaseCommit
 
 from ..budgets import wait_until
 from ..compare.pairs import edited
@@ -190,3 +193,62 @@ def test_a_counterexample_is_shown_while_inference_goes_on_and_after_an_interrup
     assert "interrupted while inferring lemmas" in done.stdout
     assert "does not preserve one_owner" in done.stdout
     assert len(done.stdout.splitlines()) <= 25
+
+
+def test_an_obstacle_is_named_before_a_narrower_scope_is_encoded(prove, monkeypatch):
+    monkeypatch.setattr(status, "QUIET_SECONDS", 0)
+    told = prove(AUDIT).stderr
+    obstacle = told.index("the proof tries to keep some bounds; without them, cannot sort")
+    assert "own.py:23" in told[obstacle : told.index("most=2 stays")]
+
+
+def test_each_step_is_named_while_it_is_encoded():
+    stages = []
+    checker.prove(TwoPhaseCommit(), jobs=1, infer=False, stage=stages.append)
+    steps = [stage for stage in dict.fromkeys(stages) if ", step " in stage]
+    assert stages[0] == "encoding the model"
+    assert steps[-1].endswith(f"step {len(steps)} of {len(steps)}")
+
+
+@pytest.fixture
+def end_time_in(monkeypatch):
+    """Let the time of a proof be over from the call of a function on."""
+
+    def arrange(owner, name):
+        ended, function = [], getattr(owner, name)
+        monkeypatch.setattr(Deadline, "is_over", property(lambda deadline: deadline.seconds == 3600 and bool(ended)))
+        monkeypatch.setattr(owner, name, lambda *given, **named: ended.append(1) or function(*given, **named))
+
+    return arrange
+
+
+@pytest.mark.parametrize(
+    ("owner", "name", "stage"),
+    [
+        (status.ProofStatus, "show_encoding", "encoding the model"),
+        (status.ProofStatus, "show_obligation", "proving obligation 1"),
+        (induction, "check_limits", ""),
+    ],
+    ids=["encoding", "solving", "last stage"],
+)
+def test_a_proof_that_runs_out_of_time_is_unknown(prove, end_time_in, owner, name, stage):
+    source = edited(AUDIT, MARKING, "self.notes = []", "received <= self.made", "shipped <= self.made")
+    assert prove(source, "--time", "1h").exit_code == 0
+    end_time_in(owner, name)
+    done = prove(source, "--time", "1h")
+    assert done.exit_code == 3
+    assert done.stdout.startswith("UNKNOWN")
+    assert f"the time limit of 3600 s was reached while {stage}" in done.stdout
+
+
+def test_a_configured_proof_has_a_time_too(quorate, end_time_in):
+    Path("quorate.toml").write_text('[[check]]\nname = "it"\nmodel = "two_phase_commit"\nprove = true\ntime = "1h"\n')
+    end_time_in(status.ProofStatus, "show_encoding")
+    done = quorate("ci")
+    assert (done.exit_code, "the time limit of 3600 s" in done.stdout) == (3, True)
+
+
+def test_a_counterexample_has_the_least_bounds_if_the_given_ones_are_too_large(prove):
+    done = prove(edited(LARGE, MARKING, "self.notes = []"), "--no-infer", "--format", "json")
+    assert (done.exit_code, report(done)["verdict"]) == (3, "not inductive")
+    assert report(done)["failure"]["trace"]["parameters"]["most"] == 1

@@ -277,7 +277,9 @@ def test_saved_counterexample_replays(quorate: Quorate, folder: Path, engine: St
 def test_the_options_reach_the_engine(quorate: Quorate, engine: StubEngine) -> None:
     calls = engine("prove", lambda protocol: COMPLETE)
     options = ("--lemma", "small", "--houdini", "a,b", "--houdini", "c", "--unbounded", "limit", "--any", "servers")
-    quorate(*PROVE, *options, "--k", "2", "--time-limit", "1m", "--seed", "7", "--jobs", "3", "--no-infer")
+    quorate(
+        *PROVE, *options, "--time", "1h", "--k", "2", "--time-limit", "1m", "--seed", "7", "--jobs", "3", "--no-infer"
+    )
     del calls[0]["progress"], calls[0]["stage"], calls[0]["news"]
     assert calls[0] == {
         "arguments": (("not_seven",), ("small",)),
@@ -286,6 +288,7 @@ def test_the_options_reach_the_engine(quorate: Quorate, engine: StubEngine) -> N
         "any": ("servers",),
         "k": 2,
         "time_limit": 60.0,
+        "seconds": 3600.0,
         "seed": 7,
         "jobs": 3,
         "infer": False,

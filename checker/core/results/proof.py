@@ -128,8 +128,17 @@ class KeptBound:
     must_stay: bool
 
 
-ProofNews = KeptBound | Trace
-"""An intermediate result of a proof: a kept bound, a counterexample to induction, or a run that refutes a lemma."""
+@dataclass(frozen=True)
+class Obstacle:
+    """Code that cannot be encoded in the widest scope. The proof has yet to find out which bounds that keeps."""
+
+    problem: str
+    """The construct and its place."""
+    advice: str
+
+
+ProofNews = Obstacle | KeptBound | Trace
+"""An intermediate result of a proof. A trace is a counterexample to induction, or a run that refutes a lemma."""
 
 
 @dataclass(frozen=True)
@@ -224,7 +233,9 @@ class Proof:
     omitted: tuple[str, ...] = ()
     """Statements that were replaced by any value of their fields. The proof does not show that they cannot fail."""
     stage: str = ""
-    """The stage at which the proof was interrupted."""
+    """The stage at which the proof was interrupted, or ran out of time."""
+    out_of_time: str = field(default="", kw_only=True)
+    """The reason, if the time for the whole proof has ended it."""
     planned: tuple[Obligation, ...] = field(default=(), compare=False)
     """The obligations of the induction. After a stop, some have no outcome."""
     is_strict: bool = field(default=False, kw_only=True)
@@ -263,6 +274,11 @@ class Proof:
         return replace(proof, warnings=add_unused(proof.warnings, acceptances))
 
     @property
+    def is_cut_short(self) -> bool:
+        """Whether an interrupt or the time for the whole proof has ended it."""
+        return self.interrupted or bool(self.out_of_time)
+
+    @property
     def open_runs(self) -> list[FailingRun]:
         """The failing runs that may rest on something undeclared, and that the user has not accepted."""
         return list_open_runs(self.warnings) if self.is_final and not self.violation else []
@@ -289,7 +305,7 @@ class Proof:
         answers = {outcome.answer for outcome in self.outcomes}
         if Answer.NOT_INDUCTIVE in answers or self.violation:
             return Answer.NOT_INDUCTIVE
-        if self.interrupted or self.open_runs or self.unfinished_search:
+        if self.is_cut_short or self.open_runs or self.unfinished_search:
             return Answer.UNKNOWN
         return Answer.PROVED if answers == {Answer.PROVED} else Answer.UNKNOWN
 

@@ -34,5 +34,7 @@ class ProofOptions:
     """Whether to leave out the statements that need a lifted bound. Nothing is then shown about their failures."""
     lists: bool = True
     """Whether to encode comprehensions, counts and searches over unbounded collections."""
+    on_encoding: Callable[[str], None] = lambda description: None
+    """Called regularly while the model is encoded, with the part that is being encoded."""
     on_encoded: Callable[[], None] = lambda: None
     """Called once the steps and the hypothesis are encoded."""

@@ -6,8 +6,9 @@ import time
 from collections import Counter
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import closing, suppress
-from dataclasses import dataclass, field, replace
+from dataclasses import dataclass, replace
 from functools import partial
+from itertools import starmap
 
 from ....models.language import ModelError, Place, Protocol
 from ....models.language.errors import suggest_names
@@ -41,10 +42,20 @@ from .deadline import LimitReached, limited
 from .formulas.quorums import require_quorums
 from .options import Progress as Progress
 from .options import ProofOptions as ProofOptions
+from .solving.collector import ProofCollector
 from .solving.induction import Induction
 from .solving.instances import SmallInstance
 from .solving.obligations import POSTPONED, ObligationSolver, SolverDecision
-from .solving.workers import Agenda, DecisionEvent, Event, HardSuspect, ProgressEvent, decide_all, failed_obligation
+from .solving.workers import (
+    Agenda,
+    DecisionEvent,
+    EncodingEvent,
+    Event,
+    HardSuspect,
+    ProgressEvent,
+    decide_all,
+    failed_obligation,
+)
 from .system.unrolling import initial_transitions
 
 ENCODING_TIMEOUT = "the time limit was reached while encoding the model"
@@ -125,7 +136,7 @@ class Prover:
         self._require_initial_state()
         started, context = time.monotonic(), self.context()
         axioms = tuple(require_quorums(context, self.protocol))
-        collector = _ProofCollector(self)
+        collector = ProofCollector(self.options, self.outcome)
         known = {old.obligation: SolverDecision(old.answer, old.seconds, needs=old.needs) for old in proved}
         work = partial(self._events, context, invariants, lemmas, known)
         interrupted = False
@@ -172,7 +183,7 @@ class Prover:
         def work() -> Iterator[Omission]:
             yield from self._encode_all(self.context(), properties).values()
 
-        return list(run_forked(work))
+        return list(run_forked(work, partial(self.options.on_encoding, "the model without some statements")))
 
     def depends_on_lists(self, properties: Sequence[ir.Property]) -> bool:
         """Return whether the option `lists` may change the encoding of the steps or of some properties."""
@@ -185,7 +196,7 @@ class Prover:
                 yield True
             yield bool(context.list_uses)
 
-        return any(list(run_forked(work)))
+        return any(list(run_forked(work, partial(self.options.on_encoding, "the model's lists"))))
 
     def _encode_all(self, context: EncodingContext, properties: Sequence[ir.Property]) -> dict[Place, Omission]:
         on_steps = [p for p in properties if p in self.program.step_invariants]
@@ -266,7 +277,7 @@ class Prover:
             context = tasks.induction.context
             yield from self._decide(lambda obligation, quick: tasks.decide(obligation, quick=quick), work, context)
 
-        collector = _ProofCollector(self)
+        collector = ProofCollector(self.options, self.outcome)
         for event in run_forked(events, collector.heartbeat):
             collector.record(event)
         return collector.in_order
@@ -377,6 +388,7 @@ class Prover:
         # The inductive step does not cover the first k - 1 steps, so step invariants need a base case.
         first = [*induced, *steps] if self.options.k > 1 else induced
         with limited(self.options.limit):
+            yield from starmap(EncodingEvent, tasks.encode_moves())
             work = (*_initiations(first), *_consecutions(tasks, [*induced, *steps]))
             tasks.require_states()
             tasks.induction.prepare()
@@ -422,45 +434,6 @@ class Prover:
         if finding.kind == "error":
             raise ModelFailed(trace, finding.cause, finding.name)
         return trace
-
-
-@dataclass
-class _ProofCollector:
-    """Collector of events from the solver subprocess."""
-
-    prover: Prover
-    agenda: Agenda = field(default_factory=Agenda)
-    latest: ProgressEvent | None = None
-    outcomes: list[ObligationResult] = field(default_factory=list)
-
-    def record(self, event: Event) -> None:
-        match event:
-            case Agenda():
-                self.agenda = event
-            case ProgressEvent():
-                self.latest = event
-                self.heartbeat()
-            case DecisionEvent():
-                self.outcomes.append(self.prover.outcome(event, self.agenda.assumed))
-
-    def report_counterexample(self) -> None:
-        """Pass on the counterexample to induction of the latest outcome, if it has one."""
-        trace = self.outcomes[-1].trace
-        if trace is not None and trace.from_anywhere and trace.length:
-            self.prover.options.on_counterexample(trace)
-
-    def heartbeat(self) -> None:
-        """Report progress."""
-        if self.latest is not None:
-            self.prover.options.progress(*self.latest)
-
-    @property
-    def in_order(self) -> tuple[ObligationResult, ...]:
-        """The outcomes in the order of the agenda, regardless of completion order."""
-        place = {obligation: number for number, obligation in enumerate(self.agenda.work)}
-        return tuple(
-            sorted(self.outcomes, key=lambda outcome: (place.get(outcome.obligation, -1), outcome.obligation.property))
-        )
 
 
 def _quote(places: Iterable[Place]) -> tuple[str, ...]:

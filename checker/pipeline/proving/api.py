@@ -22,6 +22,7 @@ def prove(
     any: Sequence[str] = (),
     k: int = 1,
     time_limit: float | None = None,
+    seconds: float | None = None,
     seed: int = 0,
     jobs: int | None = None,
     houdini: Sequence[str] = (),
@@ -48,8 +49,9 @@ def prove(
     With `strict`, a warning makes the result falsy, unless you `accept` it by `CODE` or `CODE:SUBJECT`.
 
     Each obligation, the search and each pass of inference get `time_limit` seconds, and by default a fixed amount of
-    work. `seed` seeds the solver. `jobs` is the number of parallel solvers, by default one per core. `progress` follows
-    the obligations, and `stage` other work. `news` receives each bound that is kept, and an early counterexample.
+    work. After `seconds`, the whole proof ends, and is not proved. `seed` seeds the solver. `jobs` is the number of
+    parallel solvers, by default one per core. `progress` follows the obligations, and `stage` other work. `news`
+    receives code that cannot be encoded, each bound that is kept, and an early counterexample.
 
     Raises: `ModelError` if the model cannot be encoded or has no initial state; `ModelFailed` if a reachable step
     raises; `SelfCheckFailed` if the encoding and the reference engine disagree, which is an internal error.
@@ -66,6 +68,7 @@ def prove(
         any=tuple(any),
         k=k,
         time_limit=time_limit,
+        seconds=seconds,
         seed=seed,
         jobs=jobs,
     )

@@ -15,7 +15,7 @@ from ...engines.symbolic.deadline import Limit, Work
 from ...engines.symbolic.prove import ProofOptions
 from .goal import ProofGoal, ProofModel, describe_error
 from .induction import ProofAttempt
-from .obstacles import ENCODING_ERRORS, Obstacles, explain_kept_bound, refuse
+from .obstacles import ENCODING_ERRORS, Obstacles, describe_obstacle, explain_kept_bound, refuse
 from .request import ProofRequest
 from .scope import Scope, Scopes
 from .search import ViolationSearch
@@ -87,6 +87,7 @@ class Attempts:
                 kept.clear()  # initial states are encoded late, so this scope may have been explained already
                 if not scopes:
                     raise refuse(model, self.goal.invariants, options, obstacles) from error
+                self.status.tell_obstacle(describe_obstacle(error))
                 continue
             if proof.outcome is not ProofOutcome.NOT_PROVED or not scopes or not is_inductive(proof):
                 break

@@ -16,13 +16,15 @@ from ....models.language import ModelError, Protocol
 from ....models.language.diagnostics import Code, Diagnostic, FailingRun, with_distinct_names
 from ....models.language.parameters import dependent_parameters
 from ....models.language.proofs import proof_ghosts
-from ...core import ModelFailed, SelfCheckFailed, Statistics, Stop, StopReason, Violation
+from ...core import LimitExceeded, Limits, ModelFailed, SelfCheckFailed, Statistics, Stop, StopReason, Violation
 from ...core.counterexamples.keeping import Kept, find_kept_violation, keeping
 from ...core.results.proof import DOES_NOT_COMPILE, Proof, ProofNews, ProofOutcome
 from ...core.stages import report_stage, reporting_stages
+from ...core.watchdog import enforce_time_limit
 from ...engines.symbolic.deadline import STUCK_SECONDS, Work
 from ...engines.symbolic.prove import Progress, ProofOptions
 from ...frontend.checks.caveats import model_caveats
+from ...runtime.deadline import NEVER, Deadline
 from ...runtime.resources import available_cpus
 from ..checks.real_time import describe_impossible, repair
 from ..results.building import list_failed_explanations
@@ -40,6 +42,9 @@ from .status import ProofStatus
 
 OBLIGATION_WORK = Work(60.0)
 """The limit of each obligation unless the user sets a time."""
+
+BACKSTOP_SECONDS = 1.0
+"""The delay after the time for the whole proof, before a signal ends a stage that reports no progress."""
 
 
 class ProofDriver:
@@ -61,13 +66,15 @@ class ProofDriver:
         self._search_progress = search_progress
         self._started = time.monotonic()
         self._request = request
-        self._status = ProofStatus(progress, stage, news)
+        self._deadline = NEVER if request.seconds is None else Deadline(request.seconds, self._started)
+        self._status = ProofStatus(progress, stage, news, self._deadline)
         self._goal = choose_goal(protocol, request)
         self._warnings = list(self._goal.notes)
         self._scopes = Scopes(self._goal.plain, request)
         jobs = request.jobs or available_cpus()
         limit = OBLIGATION_WORK if request.time_limit is None else request.time_limit
         options = ProofOptions((), request.any, request.k, limit, request.seed, jobs, self._status.show_obligation)
+        options = replace(options, on_encoding=self._status.show_encoding)
         if request.infer is False and not request.houdini:
             # The user is writing lemmas, and need not wait for the other obligations. Inference picks its own state.
             options = replace(options, on_counterexample=self._status.tell_first_counterexample)
@@ -80,9 +87,29 @@ class ProofDriver:
 
     def run(self) -> Proof:
         """Return the proof. Raises: as `quorate.checker.prove`."""
+        try:
+            proof = self._run_keeping_violations()
+        except KeyboardInterrupt, LimitExceeded:
+            if not self._deadline.is_over:
+                raise
+            protocol = self._goal.plain.protocol
+            proof = Proof.stopped(type(protocol).__name__, protocol.parameters, tuple(self._goal.invariants))
+        if not self._deadline.is_over:
+            return proof
+        # A stage that the deadline has cut short may have looked complete, so nothing after it is proved.
+        reason = Stop.at_time(self._deadline.seconds)
+        elapsed = self._deadline.elapsed
+        return replace(self._status.interrupted(proof), interrupted=False, out_of_time=reason, elapsed_seconds=elapsed)
+
+    def _run_keeping_violations(self) -> Proof:
+        seconds = self._request.seconds
+        backstop = Limits() if seconds is None else Limits(seconds=seconds + BACKSTOP_SECONDS, since=self._started)
         with reporting_stages(self._report_search) as stages, keeping(Kept()):
             try:
-                return self._describe(self._find_result())
+                with enforce_time_limit(backstop):
+                    self._status.show_encoding("the model")
+                    result = self._find_result()
+                return self._describe(result)
             except ENDINGS as cause:
                 violation = find_kept_violation()
                 if violation is None or not keeps_violations(cause, stages):

@@ -9,7 +9,7 @@ from ....models.language import ModelError
 from ....models.language.origins import Origin, origin_of_file
 from ....models.language.parameters import dependent_parameters
 from ... import ir
-from ...core.results.proof import KeptBound
+from ...core.results.proof import KeptBound, Obstacle
 from ...engines.symbolic.code.frame import Omission
 from ...engines.symbolic.deadline import LimitReached
 from ...engines.symbolic.prove import ProofOptions, Prover
@@ -39,6 +39,11 @@ def list_omissions(model: ProofModel, invariants: Sequence[str], options: ProofO
         if omission.fields & needed:
             raise omission.error
     return omissions
+
+
+def describe_obstacle(error: ModelError) -> Obstacle:
+    """Describe the error of a scope that cannot be encoded."""
+    return Obstacle(describe_error(error), _advise(error))
 
 
 def explain_kept_bound(

@@ -18,6 +18,7 @@ class ProofRequest:
     any: tuple[str, ...] = ()
     k: int = 1
     time_limit: float | None = None
+    seconds: float | None = None
     seed: int = 0
     jobs: int | None = None
 
@@ -33,10 +34,15 @@ class ProofRequest:
         values = {
             "--unbounded": ",".join(self.unbounded),
             "--any": ",".join(self.any),
-            "--time-limit": self.time_limit and f"{self.time_limit:f}".rstrip("0").rstrip("."),
+            "--time-limit": _format_seconds(self.time_limit),
+            "--time": _format_seconds(self.seconds),
             "--seed": self.seed,
             "--jobs": self.jobs,
         }
         for option, value in values.items():
             if value:
                 yield from (option, str(value))
+
+
+def _format_seconds(seconds: float | None) -> str:
+    return f"{seconds:f}".rstrip("0").rstrip(".") if seconds else ""

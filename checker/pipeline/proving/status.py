@@ -8,25 +8,37 @@ from contextlib import contextmanager
 from dataclasses import replace
 
 from ....traces import Trace
-from ...core.results.proof import KeptBound, Obligation, Proof, ProofNews, ProofOutcome
+from ...core.results.proof import KeptBound, Obligation, Obstacle, Proof, ProofNews, ProofOutcome
 from ...engines.symbolic.prove import Progress
+from ...runtime.deadline import NEVER, Deadline
 from .side_jobs import Job
 from .stops import with_failures_first
 
 QUIET_SECONDS = 3.0
-"""A counterexample to induction is held back for this long, since a quick inference makes it pointless."""
+"""An obstacle or a counterexample to induction is held back for this long, since a quick proof makes it pointless."""
 
 
 class ProofStatus:
-    """The current stage, and what the user has been told. Without a receiver of `news`, no work is spent on any."""
+    """The current stage, and what the user has been told. Without a receiver of `news`, no work is spent on any.
+
+    After the `deadline`, each report raises `KeyboardInterrupt`, since every stage can end early with what it has.
+    """
 
     def __init__(
-        self, progress: Progress, stage: Callable[[str], None], news: Callable[[ProofNews], None] | None
+        self,
+        progress: Progress,
+        stage: Callable[[str], None],
+        news: Callable[[ProofNews], None] | None,
+        deadline: Deadline = NEVER,
     ) -> None:
         self._progress = progress
         self._show_stage = stage
         self._news = news
+        self._deadline = deadline
+        self._started = time.monotonic()
         self._stage = "encoding the model"
+        self._obstacle: Obstacle | None = None
+        self._has_obstacle = False
         self._told = set[KeptBound]()
         self._counterexample: Trace | None = None
         self._job: Job[Trace | None] | None = None
@@ -34,7 +46,7 @@ class ProofStatus:
 
     def without_news(self) -> ProofStatus:
         """Return a status that only shows the progress."""
-        return ProofStatus(self._progress, self._show_stage, None)
+        return ProofStatus(self._progress, self._show_stage, None, self._deadline)
 
     def show_obligation(self, done: int, total: int, obligation: Obligation) -> None:
         """Report the progress of an induction."""
@@ -48,8 +60,20 @@ class ProofStatus:
         self._show_stage(description)
         self.poll()
 
+    def show_encoding(self, part: str) -> None:
+        """Report the progress of an encoding."""
+        self.show_stage(f"encoding {part}")
+
+    def tell_obstacle(self, obstacle: Obstacle) -> None:
+        """Pass on the first obstacle, unless the bounds that it keeps are known within `QUIET_SECONDS`."""
+        if not self._has_obstacle:
+            self._has_obstacle = True
+            self._obstacle = obstacle
+            self.poll()
+
     def tell_bound(self, bound: KeptBound) -> None:
         """Pass on a bound, unless that has been done."""
+        self._obstacle = None
         if self._news is not None and bound not in self._told:
             self._told.add(bound)
             self._news(bound)
@@ -89,7 +113,12 @@ class ProofStatus:
             self.poll()
 
     def poll(self) -> None:
-        """Pass on that counterexample, if it has arrived."""
+        """Pass on the news that is due. Raises: `KeyboardInterrupt` after the deadline."""
+        if self._deadline.is_over:
+            raise KeyboardInterrupt
+        if self._news is not None and self._obstacle and time.monotonic() >= self._started + QUIET_SECONDS:
+            obstacle, self._obstacle = self._obstacle, None
+            self._news(obstacle)
         job = self._job
         if job is None or time.monotonic() < self._due or job.is_in_worker:
             return

@@ -218,6 +218,7 @@ def _parse_proof(values: Mapping[str, Any], places: Mapping[str, Place]) -> Proo
         unbounded=values.get("unbounded", ()),
         any=values.get("any", ()),
         time_limit=values.get("time-limit"),
+        seconds=values.get("time"),
         seed=values.get("seed", 0),
         jobs=values.get("threads"),
     )

@@ -190,6 +190,7 @@ SHARED_KEYS = (
     "size",
     "parameters",
     "seed",
+    "time",
     "time-limit",
     "threads",
     "no-cache",

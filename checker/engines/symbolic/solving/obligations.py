@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import itertools
 import time
+from collections import deque
 from collections.abc import Callable, Collection, Iterator
 from contextlib import suppress
 from dataclasses import dataclass, replace
@@ -87,13 +88,24 @@ class ObligationSolver:
     @cached_property
     def moves(self) -> dict[str, list[tuple[Move, Transition]]]:
         """The possible moves and their transitions, by step title."""
+        deque(self.encode_moves(), maxlen=0)
         by_title: dict[str, list[tuple[Move, Transition]]] = {move.title: [] for move in self.induction.kinds}
-        # Few protocols send to themselves, so a counterexample with such a message would only distract.
-        for move in sorted(self.induction.kinds, key=_is_to_itself):
-            taken = self.induction.encode_move(move)
+        for move, taken in self._encoded:
             if taken is not None:
                 by_title[move.title].append((move, taken))
         return {title: options for title, options in by_title.items() if options}
+
+    def encode_moves(self) -> Iterator[tuple[str, int, int]]:
+        """Encode the remaining moves. Before each, yield its title, the number of finished ones and their total."""
+        # Few protocols send to themselves, so a counterexample with such a message would only distract.
+        kinds = sorted(self.induction.kinds, key=_is_to_itself)
+        for move in kinds[len(self._encoded) :]:
+            yield move.title, len(self._encoded), len(kinds)
+            self._encoded.append((move, self.induction.encode_move(move)))
+
+    @cached_property
+    def _encoded(self) -> list[tuple[Move, Transition | None]]:
+        return []
 
     def titles(self, property_: ir.Property) -> list[str]:
         """Return the titles of the steps that must preserve a property."""

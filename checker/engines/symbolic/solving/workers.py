@@ -22,6 +22,14 @@ class ProgressEvent(NamedTuple):
     obligation: Obligation
 
 
+class EncodingEvent(NamedTuple):
+    """The title of the step that is being encoded, the number of finished moves, and their total."""
+
+    title: str
+    done: int
+    total: int
+
+
 class DecisionEvent(NamedTuple):
     """An obligation and its decision."""
 
@@ -46,7 +54,7 @@ class HardSuspect:
     postponed: DecisionEvent
 
 
-Event = HardSuspect | Agenda | ProgressEvent | DecisionEvent
+Event = HardSuspect | Agenda | EncodingEvent | ProgressEvent | DecisionEvent
 """A message from the solver subprocess."""
 
 
