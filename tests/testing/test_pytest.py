@@ -32,7 +32,7 @@ settings.load_profile("few")
 BUDGET_CONFTEST = """\
 from pathlib import Path
 
-from quorate.checker.pipeline import automatic
+from quorate.checker.pipeline.checks import automatic
 
 search = automatic.search_with_automatic_bounds
 

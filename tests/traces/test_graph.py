@@ -250,3 +250,9 @@ def test_gml_keeps_the_text_of_each_label(violation: Trace) -> None:
 
 def test_dot_keeps_an_entity_as_written(violation: Trace) -> None:
     assert "a&amp;lt;b is violated" in replace(violation, violated="a&lt;b").export("dot")
+
+
+def test_dot_shows_the_changes_of_the_violating_step(violation: Trace) -> None:
+    (box,) = (line for line in violation.export("dot").splitlines() if "servers[0].role" in line)
+    assert "LEADER" in box
+    assert "one_leader is violated" in box

@@ -7,6 +7,7 @@ from collections.abc import Iterator
 from typing import Any
 
 from ..data import TraceData
+from ..display.changes import list_changed_parts
 from ..display.encoded_values import format_assumed, format_interruption
 from ..replaying.lasso import describe_loop
 from ..stored.steps import is_fault
@@ -14,6 +15,9 @@ from .assumed_state import group_non_default_entries
 from .fold import describe_gap, select_visible_steps
 from .graph import ENVIRONMENT, build_causality_graph
 from .text import format_cut
+
+MAX_CHANGES = 4
+"""The changes of fields that the violating step shows."""
 
 STYLES = {
     "program": 'color="#888888", arrowhead=none, weight=50',
@@ -29,7 +33,8 @@ STYLES = {
 def export_dot(trace: TraceData) -> str:
     """Render the happens-before graph with events as boxes, messages as arrows and the violation in red.
 
-    A counterexample to induction also shows its assumptions and the non-default values of its first state.
+    Only the violating step shows its changes. A counterexample to induction also shows its assumptions and the
+    non-default values of its first state.
     """
     graph = build_causality_graph(trace)
     actors = list(dict.fromkeys([*map(repr, trace.system.refs), *(d["actor"] for _, d in graph.nodes(data=True))]))
@@ -68,7 +73,7 @@ def _draw_body(trace: TraceData, graph: Any, actors: list[str]) -> Iterator[str]
     for number in numbers:
         event = graph.nodes[number]
         has_arrow = any(kind in ("message", "forged") for _, _, kind in graph.in_edges(number, data="kind"))
-        style = _style_event(event, trace.steps[number], has_arrow)
+        style = _style_event(event, trace.steps[number - 1], trace.steps[number], has_arrow)
         yield f"e{number} [group=g{actors.index(event['actor'])}, {style}];"
     yield from _draw_rows(graph, numbers, actors, describe_gap(trace.length))
     for start, end, data in graph.edges(data=True):
@@ -120,7 +125,7 @@ def _draw_rows(graph: Any, numbers: list[int], actors: list[str], left_out: str)
 _POINT = 'shape=point, width=0.01, color="#888888"'
 
 
-def _style_event(event: dict[str, Any], step: dict[str, Any], has_arrow: bool) -> str:
+def _style_event(event: dict[str, Any], before: dict[str, Any], step: dict[str, Any], has_arrow: bool) -> str:
     label = event["label"].replace(f"{event['actor']} ", "", 1) if event["actor"] != ENVIRONMENT else event["label"]
     if has_arrow and event["kind"] in ("receive", "duplicate"):
         label = f"{event['step']}: {event['action']}"
@@ -129,10 +134,18 @@ def _style_event(event: dict[str, Any], step: dict[str, Any], has_arrow: bool) -
     if "time" in event:
         label += f"\nt={event['time']:.15g}"
     if event["violates"]:
-        shown = quote(f"{label}\n{event['violates']} is violated")
+        shown = quote("\n".join([label, *_format_changes(before, step), f"{event['violates']} is violated"]))
         return f'label={shown}, color="#c00000", fillcolor="#ffe0e0"'
     fault = is_fault(step) or event["kind"] == "duplicate"
     return f"label={quote(label)}" + (', fillcolor="#fff2cc"' if fault else "")
+
+
+def _format_changes(before: dict[str, Any], step: dict[str, Any]) -> list[str]:
+    changes = [change for change in list_changed_parts(before["state"], step["state"]) if not change.is_budget]
+    lines = [_wrap(f"{change.path}  {change.describe()}") for change in changes[:MAX_CHANGES]]
+    if len(changes) > MAX_CHANGES:
+        lines.append(f"… and {len(changes) - MAX_CHANGES} more")
+    return lines
 
 
 def _wrap(label: str) -> str:
