@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 import annotationlib
+import codecs
+import sys
 import traceback
 import typing
 from collections.abc import Iterator
@@ -18,6 +20,9 @@ from ..core.source_files import is_model_file, locate_exception
 
 def as_model_error(error: Exception) -> ModelError | None:
     """Convert an exception from the model's code or annotations to a `ModelError`. Return None for any other."""
+    if isinstance(error, UnicodeEncodeError) and _is_legacy_file_encoding(error.encoding):
+        what = f"the locale's encoding, {error.encoding}, cannot spell the name {error.object!a}"
+        return ModelError("unwritable", what, instead="set PYTHONUTF8=1, or use a UTF-8 locale")
     # Python evaluates annotations and type aliases on demand, so a malformed one fails inside `typing`.
     frames = [frame for frame in traceback.extract_tb(error.__traceback__) if frame.filename != typing.__file__]
     innermost = frames[-1].filename if frames else ""
@@ -32,6 +37,10 @@ def as_model_error(error: Exception) -> ModelError | None:
         if is_model_file(innermost) and not trusted
         else None
     )
+
+
+def _is_legacy_file_encoding(encoding: str) -> bool:
+    return codecs.lookup(encoding).name == sys.getfilesystemencoding() != "utf-8"
 
 
 @contextmanager

@@ -46,6 +46,8 @@ def _parse_value(model: type[Protocol], name: str, given: object, default: objec
 def _parse_integer(model: type[Protocol], name: str, text: str) -> int:
     if re.fullmatch(r"[+-]?\d{1,18}", text, re.ASCII):
         return int(text)
+    if re.fullmatch(r"[+-]?\d+", text, re.ASCII):
+        raise _domain_error(model, name, text, "it must have at most 18 digits")
     raise _domain_error(model, name, text, "it must be a whole number")
 
 

@@ -36,9 +36,15 @@ def available_memory() -> int:
     return max(1, int(MEMORY_SHARE * left))
 
 
+def address_space_limit() -> int | None:
+    """Return the bytes that this process may reserve, even if it never touches them, or None without a limit."""
+    limit, _ = resource.getrlimit(resource.RLIMIT_AS)
+    return None if limit == resource.RLIM_INFINITY else limit
+
+
 def is_address_space_limited() -> bool:
-    """Return whether even memory that is reserved and never touched counts against a limit."""
-    return resource.getrlimit(resource.RLIMIT_AS)[0] != resource.RLIM_INFINITY
+    """Return whether there is such a limit."""
+    return address_space_limit() is not None
 
 
 def memory_used() -> int:

@@ -49,6 +49,11 @@ def test_impossible_names(quorate, words):
     assert quorate("check", *words.split()).exit_code == 2
 
 
+def test_a_parameter_with_too_many_digits_is_told_the_limit(quorate):
+    result = quorate("check", "relay.py", "-p", f"top={10**18}")
+    assert (result.exit_code, "at most 18 digits" in result.stderr) == (2, True)
+
+
 @pytest.mark.parametrize("terms", [400, 1500, 5000])
 def test_deep_expressions(quorate, model, terms):
     total = "+".join(["self.top"] * terms)

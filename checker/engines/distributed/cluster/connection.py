@@ -16,6 +16,10 @@ from typing import Any, NamedTuple
 from urllib.parse import urlsplit
 
 from .....models.language import ModelError
+from ....runtime.resources import address_space_limit
+
+_STORE_SHARE, _LEAST_STORE_BYTES = 1 / 16, 80 << 20
+"""The share of a limited address space that Ray's object store gets, and the least size that Ray accepts."""
 
 DEFAULTS = {"RAY_AUTH_MODE": "token", "RAY_USAGE_STATS_ENABLED": "0", "RAY_worker_niceness": "0"}
 """Environment defaults.
@@ -138,6 +142,9 @@ def _connect(address: str, sources: Path | None, tries: int = 3) -> None:
     import ray
 
     own: dict[str, Any] = {"include_dashboard": False} if address == "local" else {}
+    if address == "local" and (limit := address_space_limit()):
+        # Each process maps the whole store, and Ray would size it by the machine's memory.
+        own["object_store_memory"] = max(_LEAST_STORE_BYTES, int(limit * _STORE_SHARE))
     if sources and any(sources.iterdir()):
         own["runtime_env"] = {"working_dir": str(sources)}
     try:
@@ -147,7 +154,8 @@ def _connect(address: str, sources: Path | None, tries: int = 3) -> None:
             ray.shutdown()  # ray:// starts a server process per client, which occasionally fails
             return _connect(address, sources, tries - 1)
         if address == "local":
-            instead = "try again when the machine is less busy, and read Ray's logs in the temporary folder"
+            remedy = "raise ulimit -v" if address_space_limit() else "try again when the machine is less busy"
+            instead = f"{remedy}, and read Ray's logs in the temporary folder"
         else:
             instead = "check that it runs the same Python and Ray versions, and that its token is in ~/.ray/auth_token"
         raise _no_cluster(address, first_line(error), instead) from error
