@@ -23,7 +23,7 @@ SUBCOMMANDS = {
         "traces": "Maintain folders of saved traces.",
     },
     "Gate a change in CI": {
-        "init": "Create a configuration, an example candidate change, its test and a CI workflow.",
+        "init": "Create a configuration that checks MODEL, and a CI workflow.",
         "ci": "Replay the saved counterexamples, then run every configured check.",
         "config": "Show the checks that quorate ci runs and the source of each setting.",
         "compare": "Compare a candidate change with its BASE protocol.",

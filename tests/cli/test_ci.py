@@ -8,6 +8,7 @@ import shutil
 import signal
 import subprocess
 import sys
+import tomllib
 from pathlib import Path
 
 import pytest
@@ -235,6 +236,35 @@ def test_init_creates_only_missing_files(quorate: Quorate, folder: Path) -> None
     lines = quorate("init").stdout.splitlines()
     assert [line.split()[0] for line in lines[:4]] == ["left", "left", "wrote", "left"]
     assert (folder / GENERATED_FILES[1]).read_text() == "mine"
+
+
+@pytest.mark.parametrize(("name", "check"), [("counter.py", "counter"), ("counter.py:Counter", "Counter")])
+def test_init_sets_up_the_users_model_from_any_folder(quorate, folder, monkeypatch, name, check):
+    git(folder, "init")
+    (folder / "my specs").mkdir()
+    (folder / "counter.py").rename(folder / "my specs/counter.py")
+    monkeypatch.chdir(folder / "my specs")
+    assert quorate("init", name).exit_code == 0
+    (table,) = tomllib.loads((folder / "quorate.toml").read_text())["check"]
+    assert table == {"name": check, "model": f"my specs/{name}", "strict": True}
+    assert not (folder / "protocol").exists()
+    assert quorate("config").exit_code == 0
+
+
+def test_init_prints_the_table_for_a_configuration_that_exists(quorate, folder):
+    configuration = "[[tool.quorate.check]]\nname = 'it'\nmodel = 'raft'\n"
+    (folder / "pyproject.toml").write_text(configuration)
+    assert '[[tool.quorate.check]]\nname = "counter"\nmodel = "counter.py"' in quorate("init", "counter.py").stdout
+    assert (folder / "pyproject.toml").read_text() == configuration
+
+
+@pytest.mark.parametrize("name", ["missing.py", "../counter.py"])
+def test_init_writes_nothing_for_a_model_that_ci_could_not_load(quorate, folder, monkeypatch, name):
+    (folder / "inner").mkdir()
+    git(folder / "inner", "init")
+    monkeypatch.chdir(folder / "inner")
+    assert quorate("init", name).exit_code == 2
+    assert [path.name for path in Path().iterdir()] == [".git"]
 
 
 def test_init_says_what_an_older_workflow_lacks(quorate: Quorate, folder: Path) -> None:

@@ -50,13 +50,14 @@ class Configuration:
     def format_acceptance(self, acceptance: Acceptance) -> str:
         """Return the table that a person adds to the file."""
         header = f"[[{'.'.join((*CONFIG_FILES[self.file.name], WEAKENINGS_KEY))}]]"
-        items = [f"    {_quote(text)}," for text in acceptance.what]
+        items = [f"    {quote_string(text)}," for text in acceptance.what]
         return "\n".join(
-            [header, f"check = {_quote(acceptance.check)}", f'id = "{acceptance.id}"', "what = [", *items, "]"]
+            [header, f"check = {quote_string(acceptance.check)}", f'id = "{acceptance.id}"', "what = [", *items, "]"]
         )
 
 
-def _quote(text: str) -> str:
+def quote_string(text: str) -> str:
+    """Return a TOML string."""
     return json.dumps(text, ensure_ascii=False)
 
 
@@ -130,11 +131,11 @@ def _parse_entries(document: TomlDocument, *, with_nodes: bool) -> Iterator[Conf
             ROOT_TABLE,
             CHECKS_KEY,
             f"{CHECKS_KEY} must be an array of tables",
-            f"write {_header(document)} above each",
+            f"write {check_header(document)} above each",
         )
     if not tables:
         raise _error(
-            document, ROOT_TABLE, "", "no checks are configured", f"add {_header(document)} with a name and model"
+            document, ROOT_TABLE, "", "no checks are configured", f"add {check_header(document)} with a name and model"
         )
     names = [table.get("name") for table in tables]
     for number, table in enumerate(tables):
@@ -156,8 +157,8 @@ def _parse_entry(
             raise _error(document, number, "", f"a check needs a {key}")
     proof = _parse_proof(values, places)
     folder, settings = document.file.parent, dict(values)
-    candidates = tuple(_rebase_path(folder, candidate) for candidate in values.get("with", ()))
-    model = _rebase_path(folder, values["model"])
+    candidates = tuple(rebase_path(folder, candidate) for candidate in values.get("with", ()))
+    model = rebase_path(folder, values["model"])
     values |= {key: os.path.relpath(folder / values[key]) for key in PATH_KEYS if key in values}
     options = {field: values[key] for key, field in FIELDS.items() if key in values}
     request = CheckRequest(origin=Origin.CONFIGURATION, **options)
@@ -224,10 +225,10 @@ def _parse_proof(values: Mapping[str, Any], places: Mapping[str, Place]) -> Proo
     )
 
 
-def _rebase_path(folder: Path, name: str) -> str:
-    """Make the file in a model name relative to the working directory instead of `folder`."""
+def rebase_path(folder: Path, name: str, base: Path | None = None) -> str:
+    """Make the file in a model name relative to `base`, by default the working directory, instead of `folder`."""
     file = re.fullmatch(r"(.*?(?:\.py|/.*?))((?::\w+)?)", name)
-    return f"{os.path.relpath(folder / file[1])}{file[2]}" if file else name
+    return f"{os.path.relpath(folder / file[1], base)}{file[2]}" if file else name
 
 
 def _parse_value(document: TomlDocument, number: int, key: str, value: object) -> Any:
@@ -250,5 +251,6 @@ def _error(document: TomlDocument, number: int, key: str, what: str, instead: st
     return ModelError("bad-configuration", what, place=document.place(number, key), instead=instead)
 
 
-def _header(document: TomlDocument) -> str:
+def check_header(document: TomlDocument) -> str:
+    """Return the line that starts a check in a configuration file."""
     return f"[[{'.'.join((*CONFIG_FILES[document.file.name], CHECKS_KEY))}]]"

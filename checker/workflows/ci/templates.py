@@ -1,32 +1,48 @@
-"""Templates for `quorate init`: a configuration, a candidate change, its test and a GitHub workflow."""
+"""Templates for `quorate init`: a configuration, a GitHub workflow, and an example of a change with its test."""
 
 from __future__ import annotations
 
 from collections.abc import Mapping
+from pathlib import PurePath
+
+from .configuration import quote_string
 
 CONFIGURATION = "quorate.toml"
 WORKFLOW = ".github/workflows/quorate.yml"
 
 
-def render_templates(requirement: str) -> Mapping[str, str]:
-    """Return the text of each file by its path in the repository. `requirement` is the pip argument for quorate."""
+def render_templates(requirement: str, model: str | None = None) -> Mapping[str, str]:
+    """Return the text of each file by its path in the repository. `requirement` is the pip argument for quorate.
+
+    With a `model`, which is relative to the repository, the configuration checks that, and there is no example.
+    """
+    workflow = {WORKFLOW: _WORKFLOW.replace("REQUIREMENT", requirement)}
+    if model is not None:
+        return {CONFIGURATION: _INTRODUCTION + format_check(model), **workflow}
     return {
-        CONFIGURATION: _CONFIGURATION,
+        CONFIGURATION: _INTRODUCTION + _EXAMPLE_CHECK + _STRICT,
         "protocol/cautious.py": _CANDIDATE,
         "protocol/test_cautious.py": _TEST,
-        WORKFLOW: _WORKFLOW.replace("REQUIREMENT", requirement),
+        **workflow,
     }
 
 
-_CONFIGURATION = """\
-# The checks that `quorate ci` runs. `quorate config` shows them with all defaults.
+def format_check(model: str, header: str = "[[check]]") -> str:
+    """Return the table of a strict check of a model, which is named after its class or else its file."""
+    name = PurePath(model).name.rpartition(":")[2].removesuffix(".py")
+    return f"{header}\nname = {quote_string(name)}\nmodel = {quote_string(model)}\n{_STRICT}"
 
+
+_INTRODUCTION = "# The checks that `quorate ci` runs. `quorate config` shows them with all defaults.\n\n"
+
+_EXAMPLE_CHECK = """\
 [[check]]
 name = "cautious"
 model = "raft"
 with = "protocol/cautious.py"
-strict = true  # fail on a warning, such as a step that is never taken; `accept` lists the exceptions
 """
+
+_STRICT = "strict = true  # fail on a warning, such as a step that is never taken; `accept` lists the exceptions\n"
 
 _CANDIDATE = '''\
 """A candidate change to Raft: a stricter voting rule than the paper's."""
