@@ -104,6 +104,11 @@ def test_documented_fix_for_the_hung_leader_holds():
     assert run("check", "watched_standby.py", "--exactly", "--recovery", "--engine", "reference")[0] == 0
 
 
+def test_an_outage_that_is_no_failure_hides_the_tie():
+    Path("weights.py").write_text(FILES["weights.py"].replace("    @failure\n", ""))
+    assert run("check", "weights.py", "--exactly", "--recovery", "--strict")[0] == 0
+
+
 def test_the_compiler_guide_quotes_the_present_code():
     page = "docs/compiler.md"
     linked = [ROOT / "docs" / path for path in re.findall(r"\]\((\.\./\S+\.py)\)", read(page))]

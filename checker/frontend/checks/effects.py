@@ -31,8 +31,7 @@ def check_effects(program: ir.Program) -> Iterator[ModelError]:
         yield from _check_pure(program, name.rpartition(".")[2], name)
     yield from _check_comprehensions(program)
     yield from _check_evaluation_order(program)
-    yield from _check_process_calls(program)
-    yield from _check_process_fields(program)
+    yield from _merge_store_errors(program, [*_check_process_calls(program), *_check_process_fields(program)])
     ghosts = {field.name for field in program.shared if field.keeping is StorageClass.GHOST}
     for name in program.histories:
         if not program.functions[name].parameters:
@@ -122,6 +121,38 @@ def _is_in_order(node: ir.Node) -> bool:
 
 
 _COMPREHENSIONS = (ir.Quantified, ir.Sum, ir.ExtremeOf, ir.OnlyOf, ir.SetOf, ir.SeqOf, ir.MapOf)
+
+
+def _merge_store_errors(program: ir.Program, errors: list[ModelError]) -> Iterator[ModelError]:
+    """Yield one error for all the actions that change both a shared field and a process, and the other errors.
+
+    Such a model treats its shared fields as a store that the processes call, and one redesign corrects every line.
+    """
+    if not errors:
+        return
+    places = set[ir.Place]()
+    for action in program.actions:
+        is_of_protocol = isinstance(program.functions[action].owner, ir.ProtocolT)
+        if is_of_protocol and any(map(_assigns_own_field, _own_effects(program, action))):
+            places.update(node.place for node in walk_reachable(program, program.functions[action]))
+    mixed = {error.place: error for error in errors if error.place is not None and error.place in places}
+    yield from (error for error in errors if error.place not in mixed)
+    if mixed:
+        first, *others = sorted(mixed, key=lambda place: (place.file, place.line, place.column))
+        because = "a step changes either the shared fields or one process"
+        if others:
+            because += f"; {len(mixed)} lines have this problem"
+        yield ModelError(mixed[first].code, mixed[first].what, place=first, because=because, instead=_STORE_ADVICE)
+
+
+_STORE_ADVICE = (
+    "move the shared fields to a process that answers requests; "
+    'see "Model a store that every process calls" in docs/databases.md'
+)
+
+
+def _assigns_own_field(effect: Effect) -> bool:
+    return isinstance(effect, ir.ToField) and effect.process is None
 
 
 def _check_process_calls(program: ir.Program) -> Iterator[ModelError]:
