@@ -4,6 +4,9 @@ A history is linearizable if each operation appears to take effect atomically be
 (Herlihy and Wing, "Linearizability: A Correctness Condition for Concurrent Objects", 1990). Deciding this is
 NP-complete in general (Gibbons and Korach, "Testing Shared Memories", 1997), but easy if all written values are
 distinct. Both properties therefore fail if a value is written twice.
+
+`linearizable` has no such limit, but needs loops. These conditions have none, so `bmc` gets much deeper with them, and
+`prove` needs no bound on the history.
 """
 
 from __future__ import annotations

@@ -5,6 +5,9 @@ another, and goes back at a wrong answer. The properties differ only in the oper
 
 It looks only for the *best* order: the one with the fewest pending operations, and among those the first by kind and
 position. So it may skip a choice whenever each order that continues it could be changed to a better one.
+
+For registers, `linearizable` uses the conditions in `consistency` instead. Z3 has to unroll this search, which is
+slow, so `bmc` and `prove` would miss bugs that they find with those.
 """
 
 from __future__ import annotations
@@ -15,12 +18,11 @@ from enum import Enum
 from typing import TYPE_CHECKING, Any
 
 from ..models.language import ModelError, vacuous_unless
-from ..models.language.aliases import PROPERTY_ADAPTERS
 from ..models.language.errors import place_of
 from ..models.language.inheritance import objects_to
 from . import consistency
 from .clients import Count
-from .recording import ClientHistory, sequential_object
+from .recording import ClientHistory, replace_for_objects
 
 if TYPE_CHECKING:
     History = ClientHistory[Any]
@@ -194,9 +196,7 @@ def linearizable(p: History) -> bool:
     return has_order(p, Order.REAL_TIME)
 
 
-PROPERTY_ADAPTERS[consistency.linearizable] = lambda cls: (
-    linearizable if sequential_object(cls) else consistency.linearizable
-)
+replace_for_objects(consistency.linearizable, linearizable)
 
 
 @objects_to(_needs_recording)

@@ -5,6 +5,7 @@ common order. Like `clients`, this module needs annotations which are evaluated 
 """
 
 import ast
+from collections.abc import Callable
 from dataclasses import replace
 from functools import cache, partial
 from types import FunctionType
@@ -25,6 +26,13 @@ PRELOADED = -1
 MAX_PRELOADS = 4
 
 Moment = Annotated[int, Range(PRELOADED, "2 * operations")]
+
+_FOR_OBJECTS: dict[object, Callable[..., bool]] = {}
+
+
+def replace_for_objects(of_registers: Callable[..., bool], of_objects: Callable[..., bool]) -> None:
+    """Make a protocol whose clients derive from `ClientOf` check the second property if it lists the first."""
+    _FOR_OBJECTS[of_registers] = of_objects
 
 
 class ClientHistory[Client: Recorded](Protocol):
@@ -82,6 +90,8 @@ class ClientHistory[Client: Recorded](Protocol):
         _require_one_object(cls, processes)
         _record_initial_calls(cls, processes)
         super().__init_subclass__()
+        if sequential_object(cls):
+            _list_properties_of_objects(cls)
 
     def past_operations(self) -> tuple[Any, ...]:
         """Return the operations so far. Each has `client`, `begun` and `ended`.
@@ -143,6 +153,13 @@ class ClientHistory[Client: Recorded](Protocol):
         else:
             self._recorded_timeouts[latest // 2] = 2 * len(self.past) - 1
         self.past = tuple(operation if old.begun == latest else old for old in self.past)
+
+
+def _list_properties_of_objects(cls: type) -> None:
+    for kind in ("invariants", "lemmas"):
+        listed = getattr(cls, kind)
+        if isinstance(listed, tuple) and any(function in listed for function in _FOR_OBJECTS):
+            setattr(cls, kind, tuple(_FOR_OBJECTS.get(function, function) for function in listed))
 
 
 def _require_one_object(cls: Any, processes: list[type]) -> None:

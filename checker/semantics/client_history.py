@@ -6,7 +6,7 @@ them and this module spell them. It does not import `quorate.invariants`, which 
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from typing import Any
 
 PREFIX = "_recorded_"
@@ -49,6 +49,22 @@ def has_client_history(model: type) -> bool:
 def is_recorded_client(cls: type) -> bool:
     """Return whether a process class derives from `RecordedClient[...]` or `ClientOf[...]`."""
     return hasattr(cls, "_recorded_types")
+
+
+def list_client_notes(operations: Sequence[Mapping[str, Any]]) -> dict[str, Any]:
+    """Return the encoded ghost fields of a register's client that has run these encoded operations one by one."""
+    answered = [operation for operation in operations if operation["ended"] is not None]
+    is_write = bool(operations) and operations[-1]["writes"]
+    return {
+        INVOCATIONS: len(operations),
+        "_recorded_responses": len(answered),
+        "_recorded_is_pending": len(answered) < len(operations),
+        "_recorded_ending": "answered",
+        "_recorded_is_write": is_write,
+        "_recorded_key": None,
+        "_recorded_value": operations[-1]["value"] if is_write else None,
+        "_recorded_result": answered[-1]["value"] if answered else None,
+    }
 
 
 class HistoryReader:

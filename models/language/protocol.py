@@ -10,7 +10,6 @@ from dataclasses import dataclass
 from types import GenericAlias
 from typing import Any, ClassVar, Self, cast
 
-from .aliases import adapt_properties
 from .bytecode import reject_stale_modules
 from .errors import ModelError, place_of, place_of_attribute, suggest_names
 from .faults import Clocks, Crash, Fault
@@ -173,7 +172,6 @@ class Protocol:
         expand_members(cls)
         cls._as_written = _declarations(cls)
         _reject_volatile_fields(cls)
-        adapt_properties(cls)
 
     def __init__(self, /, **parameters: object) -> None:
         if not self._source_verified:

@@ -2,30 +2,13 @@
 
 from __future__ import annotations
 
-from dataclasses import replace
 from typing import Annotated
 
-from ..language import (
-    AtMost,
-    Cluster,
-    Process,
-    Protocol,
-    Range,
-    Ref,
-    cluster,
-    durable,
-    ghost,
-    has_answer,
-    history,
-    record,
-    search_bound,
-)
+from ...invariants import ClientHistory, RecordedClient
+from ..language import Cluster, Range, Ref, cluster, durable, has_answer, history, record, search_bound
 
 Serial = Annotated[int, Range(0, "operations")]
 """A client's operation number, starting at 1. It is 0 before the first operation."""
-
-Moment = Annotated[int, Range(0, "2 * operations")]
-"""A logical time that counts invocations and responses."""
 
 
 @record
@@ -36,7 +19,7 @@ class Value:
     serial: Serial
 
 
-class Client(Process):
+class Client(RecordedClient[Value]):
     """A client that runs one read or write at a time."""
 
     serial: Serial = durable(0)
@@ -51,6 +34,7 @@ class Client(Process):
         self.busy = True
         self.writes = writes
         self.value = Value(self.id, self.serial) if writes else None
+        self.invoke("write" if writes else "read", self.value)
 
     @has_answer
     def has_written(self) -> bool:
@@ -59,45 +43,18 @@ class Client(Process):
 
     def end(self) -> None:
         """Complete the current operation."""
+        self.respond(self.value)
         self.busy = False
         self.writes = False
 
 
-@record
-class Operation:
-    """A read or write, with its invocation and response times."""
-
-    client: Ref[Client]
-    writes: bool
-    value: Value | None
-    begun: Moment
-    ended: Moment | None
-
-
-class Register(Protocol):
+class Register(ClientHistory[Client]):
     """Base class of register protocols. Clients invoke at most `operations` operations in total."""
 
     clients: Cluster[Client] = cluster(2)
     operations: int = search_bound(2)
 
-    past: Annotated[tuple[Operation, ...], AtMost("operations")] = ghost(())
-
     @history
-    def note(self, before: Register) -> None:
-        """Record this step's invocation or response, if any."""
-        now = len(self.past) + sum(1 for operation in self.past if operation.ended is not None)
-        for client in self.clients:
-            if client.busy and not before.clients[client.id].busy:
-                value = client.value if client.writes else None
-                self.past += (Operation(client.id, client.writes, value, now, None),)
-            if before.clients[client.id].busy and not client.busy:
-                self.past = tuple(
-                    replace(operation, value=client.value, ended=now)
-                    if operation.client == client.id and operation.ended is None
-                    else operation
-                    for operation in self.past
-                )
-
-    def past_operations(self) -> tuple[Operation, ...]:
-        """Return the client history."""
-        return self.past
+    def watch_clients(self, before: Register) -> None:
+        """Fail if a change sets `busy` by itself, since the history would then lack that operation or its answer."""
+        assert all(client.busy == client._recorded_is_pending for client in self.clients), "call begin and end"

@@ -13,7 +13,7 @@ from __future__ import annotations
 from enum import Enum
 from typing import Annotated, Any
 
-from ...invariants.linearizability import linearizable_register
+from ...invariants import linearizable_register
 from ..language import (
     Bag,
     Cluster,
@@ -221,7 +221,7 @@ class ABD(Register):
             figures=Figures(1_780_732, 6_683_215, 40),
             symmetric=Figures(339_579, 1_274_282, 40),
         ),
-        Size("medium", {"operations": 3, "messages": 6}, symmetric=Figures(7_481_611, 34_893_061, 40)),
+        Size("medium", {"operations": 3, "messages": 6}, symmetric=Figures(6_072_185, 28_404_423, 40)),
     )
 
     @design_rule

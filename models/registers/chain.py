@@ -12,7 +12,7 @@ from __future__ import annotations
 
 from typing import Annotated
 
-from ...invariants.linearizability import linearizable_register
+from ...invariants import linearizable_register
 from ..language import (
     AtMost,
     Cluster,
@@ -361,9 +361,9 @@ class Chain(Register):
     network: Network = Fifo()
     invariants: Invariants = (linearizable_register,)
     sizes: Sizes = (
-        Size("small", {"operations": 3}, Figures(213_043, 530_951, 26)),
-        Size("medium", {"operations": 3, "failures": 2}, Figures(1_034_985, 2_902_919, 28)),
-        Size("large", {"servers": 4, "operations": 3, "failures": 2}, Figures(5_291_096, 16_127_123, 37)),
+        Size("small", {"operations": 3}, Figures(180_697, 461_463, 26)),
+        Size("medium", {"operations": 3, "failures": 2}, Figures(869_747, 2_487_307, 28)),
+        Size("large", {"servers": 4, "operations": 3, "failures": 2}, Figures(4_490_360, 13_907_311, 37)),
     )
 
     failed: Annotated[int, Range(0, "failures")] = ghost(0)

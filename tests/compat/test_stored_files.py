@@ -63,6 +63,15 @@ def test_a_trace_with_the_field_names_of_the_first_release_is_read():
     assert (trace.violated, trace.length) == ("vote_once", 4)
 
 
+@pytest.mark.parametrize("name", ["abd-only-reads", "chain-reads-anywhere"])
+def test_a_trace_with_the_hand_written_history_of_a_register_is_read(name):
+    file = RELEASES / f"register-history/{name}.json"
+    assert "_recorded_" not in file.read_text()
+    trace = read(file, System(MUTANTS[name].instance()))
+    verify(trace)
+    assert (trace.violated, trace.length) == ("linearizable_register", MUTANTS[name].length)
+
+
 @pytest.mark.parametrize(
     ("old", "new"),
     [

@@ -79,7 +79,7 @@ def test_duplicate_written_value_is_rejected() -> None:
 
 
 def test_replicated_register_is_linearizable() -> None:
-    result = check(ABD(), symmetry=True, exactly=True)
+    result = check(ABD(messages=5), symmetry=True, exactly=True)
     assert result.verdict is Verdict.HOLDS
     assert not [warning for warning in result.warnings if "rank" not in warning]
 

@@ -16,6 +16,7 @@ from ...models.language import Bag, Byzantine, Crash, Fifo, MessageSet, Partitio
 from ...models.language.external import Opaque, Packet
 from ...models.language.faults import Fault
 from ..errors import Json, TraceError, as_array, as_object, join_pointer, make_mismatch_error
+from .registers import with_recorded_history
 from .values import decode, decode_fields, encode, encode_fields, require_names
 
 NETWORK_NAMES = {MessageSet: "set", StandIn: "set", Bag: "bag", Fifo: "fifo"}
@@ -54,7 +55,7 @@ def encode_state(system: System, state: State) -> dict[str, Json]:
 
 def decode_state(system: System, data: Json, at: str) -> State:
     """Decode a state. Raises: `TraceError`."""
-    members = as_object(data, at)
+    members = as_object(with_recorded_history(type(system.protocol), data), at)
     require_names(("shared", "processes", "network", "faults", "ever_sent"), members, at)
     sent = decode_envelopes(system, members["ever_sent"], join_pointer(at, "ever_sent"))
     return State(
