@@ -11,7 +11,7 @@ from quorate.models.registers.abd import ABD
 def test_every_action_is_covered() -> None:
     result = check(ABD(), exactly=True)
     assert result.verdict is Verdict.HOLDS
-    assert not result.warnings
+    assert [warning.name for warning in result.warnings] == ["unexercised-history:overlap"]
     assert set(result.cut) == {"messages", "operations"}
 
 

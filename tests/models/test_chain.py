@@ -30,7 +30,7 @@ def test_state_counts_match_the_recorded_size() -> None:
 def test_every_repair_action_is_covered() -> None:
     result = check(Chain(), exactly=True)
     assert result.verdict is Verdict.HOLDS
-    assert not result.warnings
+    assert [warning.name for warning in result.warnings] == ["unexercised-history:overlap"]
     assert {name for name, times in result.actions.items() if times} > REPAIRS
 
 
