@@ -10,6 +10,8 @@ from typing import Literal
 from ...models.language import ModelError
 from ...models.language.diagnostics import Code, Diagnostic
 from ..codegen.dialect.errors import is_out_of_memory
+from ..codegen.layout.errors import NoLayout
+from ..codegen.lower.errors import NotNative
 from ..core import (
     INTERRUPTED,
     FinishedRun,
@@ -41,12 +43,16 @@ Engine = Literal["auto", "native", "reference"]
 """`native` runs machine code and `reference` the model's Python. `auto` uses `native` if it supports the model."""
 
 
-def describe_engine_fallback(error: ModelError) -> Diagnostic:
+def describe_engine_fallback(error: ModelError, program: Program) -> Diagnostic:
     """Return the warning that the native engine could not run a model."""
-    text = f"fell back to the slower reference engine: {error.what}"
-    if error.place:
-        text += f", at {error.place}"
-    return Diagnostic(text, Code.ENGINE_FALLBACK, error.what, error.place)
+    text, place = f"fell back to the slower reference engine: {error.what}", error.place
+    if place is None and isinstance(error, NotNative | NoLayout):  # the model is the cause, but no single line of it
+        place = program.place
+    if isinstance(error, NoLayout) and error.largest:
+        text += f", and the largest part is for {error.largest}"
+    if place:
+        text += f", at {place}"
+    return Diagnostic(text, Code.ENGINE_FALLBACK, error.what, place)
 
 
 def make_reference_explorer(problem: Problem, options: Options) -> ReferenceExplorer:
@@ -120,7 +126,8 @@ def _run_with_fallback(
                 raise
             if options.limits.work is not None and is_out_of_memory(error):  # the same work would cover far less
                 raise LimitExceeded(Stop(f"memory ran out ({error.what})", StopReason.MEMORY)) from error
-            compiled = CompiledProblem(program, problem.fresh_copy(), (describe_engine_fallback(error), *warnings))
+            warning = describe_engine_fallback(error, program)
+            compiled = CompiledProblem(program, problem.fresh_copy(), (warning, *warnings))
     runner = reference(compiled.problem, options)
     return _collect_run("reference", compiled, options, runner, runner.run())
 

@@ -16,10 +16,11 @@ from bisect import bisect_right
 from collections import defaultdict
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
-from functools import cached_property
+from functools import cached_property, partial
 from operator import attrgetter
 
 from ....models.language import MessageSet
+from ....models.language.errors import place_of, place_of_attribute
 from ....models.language.faults import forging_faults
 from ...ir.instance import Instance
 from ...ir.routes import find_routes
@@ -27,7 +28,7 @@ from ...semantics import Envelope, System
 from ...semantics.domains import RecordDomain
 from .broadcasts import broadcast_classes
 from .domains import RepCache
-from .limits import check_size_limits
+from .limits import check_size_limits, declared_at
 from .member_codes import MemberCode, code_of
 from .packed import without_packing
 from .reps import Rep
@@ -271,6 +272,11 @@ def _forgers(system: System) -> tuple[int, ...]:
 
 
 def _payload(message: RecordDomain, reps: RepCache) -> Payload:
-    rep = reps.of(message)
-    check_size_limits(f"the message {message.cls.__name__}", rep)
+    name = f"the message {message.cls.__name__}"
+    for field, domain in zip(message.field_names, message.items, strict=True):
+        with declared_at(partial(place_of_attribute, message.cls, field)):
+            check_size_limits(name, reps.of(domain))
+    with declared_at(partial(place_of, message.cls)):
+        rep = reps.of(message)
+        check_size_limits(name, rep)
     return Payload(message.cls, rep)

@@ -7,6 +7,7 @@ from dataclasses import dataclass
 from typing import Any, assert_never
 
 from ....models.language import Byzantine, Crash, LostDisk, Partition, Ref, RestoredDisk
+from ....models.language.errors import place_of_attribute
 from ....models.language.faults import Fault
 from ...semantics import System
 from .bitsets import iter_set_bits
@@ -166,5 +167,6 @@ def _check_process_count(system: System) -> tuple[Ref[Any], ...]:
         raise NoLayout(
             f"{len(system.refs)} processes are too many for partitions, permanent crashes or Byzantine faults",
             f"the native engine tracks the affected processes in a set of {CELL_BITS} bits",
+            place_of_attribute(type(system.protocol), "faults"),
         )
     return system.refs

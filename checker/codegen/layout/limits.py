@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
 
+from ....models.language import Place
 from .bitsets import BitSet
 from .errors import NoLayout
 from .reps import CELL_BITS, MAX_SET_BITS, Rep, Scalar
@@ -21,6 +23,16 @@ def check_size_limits(name: str, rep: Rep) -> None:
             raise NoLayout(f"{name} holds an int from {part.lo} to {part.hi}", "an int has at most 62 bits")
     if rep.cells > MAX_CELLS:
         raise NoLayout(f"{name} has {rep.cells} cells", f"the limit is {MAX_CELLS}")
+
+
+@contextmanager
+def declared_at(find_place: Callable[[], Place | None]) -> Iterator[None]:
+    """Give the place of a declaration to a `NoLayout` that has none."""
+    try:
+        yield
+    except NoLayout as error:
+        error.place = error.place or find_place()
+        raise
 
 
 def _walk(rep: Rep) -> Iterator[Rep]:

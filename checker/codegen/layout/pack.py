@@ -7,7 +7,6 @@ from dataclasses import dataclass, replace
 from typing import Any
 
 from ...semantics import State
-from .errors import NoLayout
 from .reps import CellRange
 from .state import StateLayout
 
@@ -106,7 +105,8 @@ class Packing:
     """
 
     def __init__(self, layout: StateLayout) -> None:
-        _check_state_size(layout.cell_ranges())
+        if (bits := _count_bits(layout.cell_ranges())) > MAX_STATE_BITS:
+            raise layout.make_size_error(f"{bits} bits", MAX_STATE_BITS, _count_bits)
         self.layout = layout
         self.records: dict[str, RecordPosition] = {}
         allocator = _BitAllocator()
@@ -224,10 +224,8 @@ class Packing:
         yield "    return 0"
 
 
-def _check_state_size(ranges: Sequence[CellRange]) -> None:
-    bits = sum((hi - lo).bit_length() for lo, hi in ranges)
-    if bits > MAX_STATE_BITS:
-        raise NoLayout(f"a state has {bits} bits", f"the limit is {MAX_STATE_BITS}")
+def _count_bits(ranges: Sequence[CellRange]) -> int:
+    return sum((hi - lo).bit_length() for lo, hi in ranges)
 
 
 def _from_word(place: BitField) -> str:

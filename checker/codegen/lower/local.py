@@ -66,7 +66,8 @@ class _LocalMoves:
             self._deliveries(cluster, process)
         first = 0
         for method, function in zip(context.system.shape.shapes[cluster].actions, process.actions, strict=True):
-            reps, choices = [context.reps.of(p.domain) for p in method.parameters], argument_tuples(method)
+            reps = [context.reps.of(p.domain) for p in method.parameters]
+            choices = argument_tuples(method, context.program.functions[function].place)
             if choices:
                 with writer.nest(f"if move < {first + len(choices)}:"):
                     lower = partial(lower_process_action, context, function=function, cluster=cluster, reps=reps)

@@ -95,8 +95,8 @@ def lower_tables(
 def _shared_moves(context: Context) -> Iterator[str]:
     """Generate `shared_move`. The protocol's steps come first. For each partition, healing and its splits follow."""
     w, system, first = Writer(), context.system, 0
-    for method in system.shape.actions:
-        require_listable(method)
+    for method, function in zip(system.shape.actions, context.program.actions, strict=True):
+        require_listable(method, context.program.functions[function].place)
     for method, function in zip(system.shape.actions, context.program.actions, strict=True):
         reps = [context.reps.of(p.domain) for p in method.parameters]
         choices = [step.arguments for step in system.protocol_steps if step.name == method.name]

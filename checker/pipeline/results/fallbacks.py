@@ -6,7 +6,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
 from ....models.language import Fifo, MessageSet, Network, Place
-from ....models.language.diagnostics import ENGINE_FALLBACKS, Code, Diagnostic, select_warnings
+from ....models.language.diagnostics import ENGINE_FALLBACKS, Code, Diagnostic, checksum, select_warnings
 from ...core import SearchResult
 from ...core.results.diagnosis import DisabledOptimisation
 from ..diagnosis.optimisations import lost_network_reduction, lost_symmetry, wants_symmetry
@@ -20,12 +20,13 @@ def list_fallbacks(result: SearchResult, ran: Sequence[PhaseResult]) -> tuple[Di
     A lost reduction is no warning, which would fail a strict check, because it may follow from the model's design.
     """
     warnings = _list_warnings(result, ran)
-    engine = _by_cause(warnings)
-    fallbacks = [DisabledOptimisation("native_engine", *cause, is_warning=True) for cause in engine]
-    for rare in select_warnings(warnings, Code.RARE_FALLBACK):
-        if (rare.subject, rare.place) not in engine:
-            reason = f"the reference engine took a few steps, and no work was left out: {rare.subject}"
-            fallbacks.append(DisabledOptimisation("native_engine", reason, rare.place))
+    fallbacks = []
+    for warning in _keep_first_of_each_cause(warnings, Code.ENGINE_FALLBACK, Code.RARE_FALLBACK):
+        if warning.code is Code.ENGINE_FALLBACK:
+            fallbacks.append(DisabledOptimisation("native_engine", warning.subject, warning.place, is_warning=True))
+        else:
+            reason = f"the reference engine took a few steps, and no work was left out: {warning.subject}"
+            fallbacks.append(DisabledOptimisation("native_engine", reason, warning.place))
     fallbacks += [fallback for finished in ran for fallback in _lost_reductions(finished)]
     return tuple(dict.fromkeys(fallbacks))
 
@@ -34,7 +35,8 @@ def merge_fallback_warnings(result: SearchResult, ran: Sequence[PhaseResult]) ->
     """Return the warnings of a combined result, in which only the reference engine's fallbacks remain, as the first."""
     warnings = _list_warnings(result, ran)
     moved = select_warnings(warnings, *ENGINE_FALLBACKS, Code.NETWORK_FALLBACK)
-    return [*_by_cause(warnings).values(), *(kept for kept in result.warnings if kept not in moved)]
+    first = _keep_first_of_each_cause(warnings, Code.ENGINE_FALLBACK)
+    return [*first, *(kept for kept in result.warnings if kept not in moved)]
 
 
 def explain_bounded_network(result: SearchResult, ran: Sequence[PhaseResult]) -> str:
@@ -47,11 +49,13 @@ def _list_warnings(result: SearchResult, ran: Sequence[PhaseResult]) -> list[Dia
     return [*result.warnings, *(warning for finished in ran for warning in finished.result.warnings)]
 
 
-def _by_cause(warnings: Sequence[Diagnostic]) -> dict[tuple[str, Place | None], Diagnostic]:
+def _keep_first_of_each_cause(warnings: Sequence[Diagnostic], *codes: Code) -> list[Diagnostic]:
+    """Return the warnings with these codes, in that order. Sizes differ with the bounds, and make no other cause."""
     first: dict[tuple[str, Place | None], Diagnostic] = {}
-    for warning in select_warnings(warnings, Code.ENGINE_FALLBACK):
-        first.setdefault((warning.subject, warning.place), warning)
-    return first
+    for code in codes:
+        for warning in select_warnings(warnings, code):
+            first.setdefault((checksum(warning.subject), warning.place), warning)
+    return list(first.values())
 
 
 def _is_unlimited(network: Network) -> bool:

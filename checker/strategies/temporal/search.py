@@ -74,7 +74,7 @@ def check_temporal(
             except ModelError as error:
                 if engine == "native" or error.code not in FALLBACK_CODES:
                     raise
-                search.warnings.insert(0, describe_engine_fallback(error))
+                search.warnings.insert(0, describe_engine_fallback(error, compiled.program))
         return search.result("reference", search.explore(ReferenceGraph, None))
     except (LimitExceeded, KeyboardInterrupt) as cause:
         run = aborted_run(engine, compiled, cause)

@@ -7,7 +7,7 @@ from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
 from typing import Any
 
-from .....models.language import Ref
+from .....models.language import Place, Ref
 from ....ir.cuts import CutStep
 from ....semantics.shape import MethodShape
 from ...layout.pack import Packing
@@ -170,7 +170,7 @@ class StepBuilder(NetworkSteps):
         return step
 
 
-def argument_tuples(method: MethodShape) -> list[tuple[Any, ...]]:
+def argument_tuples(method: MethodShape, place: Place | None = None) -> list[tuple[Any, ...]]:
     """Return every argument tuple of a process action, in reference-engine order. Raises: `NotNative`."""
-    require_listable(method)
+    require_listable(method, place)
     return list(itertools.product(*(tuple(p.domain.values()) for p in method.parameters)))
