@@ -248,7 +248,8 @@ def test_only_a_line_that_never_runs_gets_a_warning(tmp_path_factory, field, dec
     warnings = warnings_of(dead, folder)
     if step is STEPS[1]:  # in the others, a whole step is never taken, which has its own warning
         assert len(warnings) == 1, dead
-        assert warnings[0].startswith(f"is_safe may be vacuous: no run got to `{field.event}`"), dead
+        doubt = "is_safe may be vacuous: " if field.other_change == "pass" else ""
+        assert warnings[0].startswith(f"{doubt}no run got to `{field.event}`"), dead
 
 
 EDITED = """\

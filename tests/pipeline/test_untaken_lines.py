@@ -125,7 +125,23 @@ def test_only_a_line_that_never_runs_gets_a_warning(tmp_path, body, test):
 def test_machine_code_gives_the_same_answers(tmp_path):
     assert warnings_of(tmp_path, *EVENTS["a number"], ready=True, engine="native") == []
     (warning,) = warnings_of(tmp_path, *EVENTS["a number"], ready=False, engine="native")
-    assert warning.startswith("is_safe may be vacuous: no run got to `self.rank = 2`")
+    assert warning.startswith("no run got to `self.rank = 2`")
+
+
+@pytest.mark.parametrize(
+    ("dead", "live", "is_vacuous"),
+    [
+        ("self.is_bad = True", "pass", True),
+        ("self.is_bad = True", "self.is_bad = self.count == 2", False),
+        ("self.rank = 2\n    self.is_bad = True", "pass", True),
+        ("self.rank = 2", "pass", False),
+    ],
+)
+def test_a_property_is_called_vacuous_only_if_no_line_that_ran_writes_the_field(tmp_path, dead, live, is_vacuous):
+    test = "all(n.count == 2 for n in self.nodes if n.is_bad or n.rank == 2)"
+    warnings = warnings_of(tmp_path, f"if self.is_ready():\n    {dead}\nelse:\n    {live}", test, ready=False)
+    (warning,) = select_warnings(warnings, Code.UNTAKEN_LINE)
+    assert (warning.subject, "may be vacuous" in warning) == ("is_safe", is_vacuous)
 
 
 @pytest.mark.parametrize(("body", "test"), ERRORS.values(), ids=ERRORS)

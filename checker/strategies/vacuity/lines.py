@@ -36,11 +36,32 @@ class Reads(NamedTuple):
 
     def is_changed_by(self, statement: ir.Stmt) -> bool:
         """Return whether a statement assigns one of the fields, or sends one of the messages."""
-        if isinstance(statement, ir.Assign):
-            return any(isinstance(target, ir.ToField) and target.name in self.fields for target in statement.targets)
-        if isinstance(statement, ir.Send | ir.Broadcast):
-            return any(record.cls in self.messages for record in ir.variants(statement.message.type))
-        return False
+        return bool(self.list_changed(statement))
+
+    def list_changed(self, statement: ir.Stmt) -> set[str | type]:
+        """Return those of the fields and the classes of messages that a statement assigns or sends."""
+        return {output for output in list_outputs(statement) if output in self.fields or output in self.messages}
+
+
+def list_outputs(statement: ir.Node) -> set[str | type]:
+    """Return the fields that a statement assigns, or the classes of the messages that it sends."""
+    if isinstance(statement, ir.Assign):
+        return {target.name for target in statement.targets if isinstance(target, ir.ToField)}
+    if isinstance(statement, ir.Send | ir.Broadcast):
+        return {record.cls for record in ir.variants(statement.message.type)}
+    return set()
+
+
+def find_writers(program: ir.Program) -> dict[Line, set[str | type]]:
+    """Return the outputs of each line of a model that has any, apart from those that choose the initial state."""
+    writers: dict[Line, set[str | type]] = {}
+    for name, function in program.functions.items():
+        if name in program.initial:
+            continue
+        for node in ir.walk(function):
+            if outputs := list_outputs(node):
+                writers.setdefault((node.place.file, node.place.line), set()).update(outputs)
+    return writers
 
 
 class Effect(NamedTuple):
