@@ -188,7 +188,7 @@ NOT_COPIED = "keeps its own version=0; copying Write.version=2 would avoid this 
         (
             RefusesInBranch,
             [
-                "answers accepted=False, because m.epoch < self.epoch is true",
+                "sends Reply, because m.epoch < self.epoch is true",
                 VALUES,
                 NOT_COPIED,
             ],

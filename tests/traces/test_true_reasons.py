@@ -1,5 +1,6 @@
 """Every printed condition had its truth value, and the values beside it, when the reference engine ran the step."""
 
+import re
 from dataclasses import replace
 from pathlib import Path
 
@@ -44,6 +45,7 @@ def test_the_conditions_of_a_stall_are_true(name):
     assert confirm(trace)
 
 
+LEAD = re.compile("^(answers is_granted=False|sends Reply), because ")
 BUSY = ["self.is_busy is true"]
 
 
@@ -70,7 +72,7 @@ BUSY = ["self.is_busy is true"]
 def test_an_answer_is_explained_by_the_values_that_decided_it(server, note):
     trace = counterexample(shifting.Service if server is shifting.Server else shifting.Service.with_process(server))
     lines = format_decisions(analyse_steps(trace), 2, has_lines=False)
-    assert [line.strip().removeprefix("answers is_granted=False, because ") for line in lines] == note
+    assert [LEAD.sub("", line.strip()) for line in lines] == note
     confirm(trace)
 
 
@@ -124,7 +126,7 @@ def refuse(server):
         process.on_ask(*step.arguments)
         return [reply.is_granted for _, reply in process._seat.outbox]
 
-    return trace, [line.strip().removeprefix("answers is_granted=False, because ") for line in lines], list_answers
+    return trace, [LEAD.sub("", line.strip()) for line in lines], list_answers
 
 
 @pytest.mark.parametrize(
@@ -160,7 +162,7 @@ def test_the_oracle_rejects_a_test_that_decides_nothing():
 @pytest.mark.parametrize(
     ("server", "note"),
     [
-        (deciding.Matches, ["answers is_granted=False by match self.load", "self.load = 3, case = 2 | 3"]),
+        (deciding.Matches, ["sends Reply by match self.load", "self.load = 3, case = 2 | 3"]),
         (deciding.RefusesAnyway, []),
         (deciding.AnswersWithProperty, []),
     ],

@@ -5,7 +5,7 @@ from __future__ import annotations
 import ast
 from collections.abc import Callable, Sequence
 from dataclasses import fields
-from functools import cached_property
+from functools import cached_property, partial
 from typing import Any, NamedTuple
 
 from ...moments import Reason
@@ -23,6 +23,7 @@ class Decision(NamedTuple):
 
     outcome: str
     reasons: tuple[Reason, ...] = ()
+    is_refusal: bool = False
 
     @property
     def lead(self) -> str:
@@ -120,15 +121,17 @@ class StepAnalysis:
     def explain_refusal(self, sender: object) -> Decision | None:
         """Explain a field that is false in the answer to a message, as in `Vote(granted=False)`.
 
-        A false field of the answer is no refusal if it only copies a field of the same name.
+        A false field of the answer is no refusal if it only copies a field of the same name. Neither is a constant
+        that no branch makes true, as in the request `Update(release=False)`: then a test only decides whether to send.
         """
         refusals = [answer for answer in self.list_answers(sender) if not getattr(answer[0], answer[1])]
         if not refusals:
             return None
         message, name, statement = refusals[0]
         with if_explicable():
-            if reasons := self._explain_false_field(statement, sender, message, name):
-                return Decision(f"answers {name}=False", reasons)
+            decision = self._explain_false_field(statement, sender, message, name)
+            if decision and decision.reasons:
+                return decision
         return None
 
     def explain_sent_field(self, receiver: object, kind: type, name: str, position: int = 0) -> Reason | None:
@@ -141,17 +144,18 @@ class StepAnalysis:
                 return blame(value, find_scope_before(self._bind, statement), bool(getattr(sent, name)))[-1]
         return None
 
-    def _explain_false_field(self, sending: Executed, sender: object, message: Any, name: str) -> tuple[Reason, ...]:
+    def _explain_false_field(self, sending: Executed, sender: object, message: Any, name: str) -> Decision | None:
+        refusal = partial(Decision, f"answers {name}=False", is_refusal=True)
         value, statement = self._find_argument(sending, message, name)
         reason = blame(value, find_scope_before(self._bind, statement), False)[-1]
         if reason.expression.endswith(f".{name}"):  # it only passes on data
-            return ()
+            return None
         variables = set[str]()
         while isinstance(value, ast.Name) and value.id in statement.assigned:
             variables.add(value.id)
             value, statement = statement.assigned[value.id]
         if not isinstance(value, ast.Constant):
-            return () if reason.expression.isidentifier() or reason.value is None else (reason,)
+            return None if reason.expression.isidentifier() or reason.value is None else refusal((reason,))
 
         def count_answers(record: StepRecord, answer: bool) -> int:
             replies = [sent for to, sent, _ in record.sends if to is sender and type(sent) is type(message)]
@@ -167,8 +171,11 @@ class StepAnalysis:
         earlier = [test for test in self.record.branches if test.number < sending.number]
         choices = [test for test in earlier if variables & list_bound_names(ast.walk(test.node))]
         if choice := self._experiments.find_cause(choices, grants):
-            return self.explain(choice)
-        return self._explain_cause(statement.tests, refuses_less)
+            return refusal(self.explain(choice))
+        reasons = self._explain_cause(statement.tests, refuses_less)
+        if self._experiments.find_cause(earlier, grants):
+            return refusal(reasons)
+        return Decision(f"sends {type(message).__name__}", reasons)
 
     def _find_argument(self, sending: Executed, message: Any, name: str) -> Assigned:
         """Return the expression for a field of a message, which is constructed in the send or in a local name."""

@@ -18,7 +18,7 @@ _Comprehension = ast.GeneratorExp | ast.ListComp | ast.SetComp
 def make_reason(node: ast.expr, scope: EvaluationScope, truth: bool) -> Reason:
     """Build a reason for a whole expression, with the values of its operands."""
     values = dict(format_quantified(node, scope))
-    for part in (*_list_operands(node), *_list_heard_calls(node, scope)):
+    for part in (*_list_operands(node, scope), *_list_heard_calls(node, scope)):
         text = scope.source.segment(part)
         if text not in values and not _is_redundant(part, scope):
             values[text] = scope.show(part, _find_compared_hint(part, node, scope)) + _format_contributors(part, scope)
@@ -101,21 +101,57 @@ def _describe_difference(node: ast.expr, scope: EvaluationScope) -> dict[str, st
     return {}
 
 
-def _list_operands(node: ast.expr) -> Iterator[ast.expr]:
+def _list_operands(node: ast.expr, scope: EvaluationScope, *, is_open: bool = False) -> Iterator[ast.expr]:
+    """Yield the operands that an expression has evaluated. It `is_open` if the reason does not imply its truth."""
     match node:
-        case ast.Compare(left=left, comparators=right):
-            yield from (side for side in (left, *right) if not isinstance(side, ast.Constant))
-        case ast.BoolOp(values=operands):
-            for operand in operands:
-                yield from _list_operands(operand)
+        case ast.Compare():
+            yield from (side for side in _list_evaluated(node, scope) if not isinstance(side, ast.Constant))
+        case ast.BoolOp(op=op):
+            # Any one operand could have made an `or` true, or an `and` false.
+            is_open = is_open or isinstance(op, ast.Or) == bool(scope.value(node))
+            for operand in _list_evaluated(node, scope):
+                yield from _list_operands(operand, scope, is_open=is_open)
         case ast.UnaryOp(operand=operand):
-            yield from _list_operands(operand)
+            yield from _list_operands(operand, scope, is_open=is_open)
+        case ast.Name() | ast.Attribute() | ast.Subscript() | ast.Call() if is_open:
+            yield node
+            yield from _list_operands(node, scope)
         case ast.Call(
             func=ast.Name(id="all" | "any"), args=[ast.GeneratorExp() | ast.ListComp() | ast.SetComp() as body]
         ):
             yield body.generators[0].iter
         case ast.Call(args=arguments):
             yield from (a for a in arguments if isinstance(a, ast.Name | ast.Attribute | ast.Subscript | ast.Call))
+
+
+def _list_evaluated(node: ast.BoolOp | ast.Compare | ast.IfExp, scope: EvaluationScope) -> list[ast.expr]:
+    """Return the parts of an expression up to the one that decides it."""
+    if isinstance(node, ast.IfExp):
+        return [node.test, node.body if scope.value(node.test) else node.orelse]
+    if isinstance(node, ast.BoolOp):
+        for count, operand in enumerate(node.values[:-1], 1):
+            if bool(scope.value(operand)) == isinstance(node.op, ast.Or):
+                return node.values[:count]
+        return node.values
+    sides = [node.left, *node.comparators]
+    for count in range(1, len(node.ops)):
+        if not scope.value(ast.copy_location(ast.Compare(node.left, node.ops[:count], sides[1 : count + 1]), node)):
+            return sides[: count + 1]
+    return sides
+
+
+def _walk_evaluated(node: ast.AST, scope: EvaluationScope) -> Iterator[ast.AST]:
+    """Yield the nodes of an expression, without those that a short circuit skips."""
+    nodes = [node]
+    for outer in nodes:  # grows while it is read
+        if isinstance(outer, _Comprehension | ast.DictComp | ast.Lambda):  # each item may skip other parts
+            yield from ast.walk(outer)
+            continue
+        yield outer
+        if isinstance(outer, ast.BoolOp | ast.Compare | ast.IfExp):
+            nodes += _list_evaluated(outer, scope)
+        else:
+            nodes += ast.iter_child_nodes(outer)
 
 
 def _list_heard_calls(node: ast.AST, scope: EvaluationScope) -> Iterator[ast.expr]:
@@ -144,7 +180,9 @@ def _is_redundant(part: ast.expr, scope: EvaluationScope) -> bool:
 
 def format_quantified(node: ast.expr, scope: EvaluationScope) -> tuple[tuple[str, str], ...]:
     """Show the quantified variables, each process with the fields that an expression reads."""
-    nodes = [n for part in (*scope.filters, node) for n in ast.walk(part)]
+    if not scope.quantified:
+        return ()
+    nodes = [*(n for part in scope.filters for n in ast.walk(part)), *_walk_evaluated(node, scope)]
     # The body of a loop may have assigned its variable since.
     values = {name: scope.names.get(name, chosen) for name, chosen in scope.quantified.items()}
     return tuple((name, show(value) + _format_accessed_fields(name, nodes, scope)) for name, value in values.items())
