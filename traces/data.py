@@ -8,7 +8,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from decimal import Decimal
 from functools import cached_property
-from typing import TYPE_CHECKING, Any, NamedTuple
+from typing import TYPE_CHECKING, Any, NamedTuple, Self
 
 from ..checker.semantics import State, System
 from ..checker.semantics.properties import properties
@@ -63,6 +63,15 @@ class TraceData:
     def length(self) -> int:
         """The number of steps after the first state."""
         return len(self.moments) - 1
+
+    @cached_property
+    def attempt(self) -> Self | None:
+        """For a stuck state, the run that gets furthest towards the goal, or None if no step makes progress.
+
+        It has the raised bounds of recovery. It starts in the last state, without the messages that are lost.
+        """
+        run = next((reason.attempt for reason in self.why if reason.attempt), None)
+        return run and type(self)(run.system, run.moments, model=self.model, watched=self.watched)
 
     @property
     def module(self) -> str:

@@ -58,7 +58,16 @@ class StallPart(Enum):
     GOAL = auto()
     OBSTACLE = auto()
     """A test that is most likely to be the cause."""
+    EXPERIMENT = auto()
+    """The outcome of recovery without that test."""
     OTHER_OBSTACLE = auto()
+
+
+class Attempt(NamedTuple):
+    """The run by which a stuck state gets furthest towards its goal, in a `system` with raised bounds."""
+
+    system: System
+    moments: tuple[Moment, ...]
 
 
 @dataclass(frozen=True)
@@ -67,7 +76,7 @@ class Reason:
 
     `bindings` holds the values of its variables and operands. `value` is its truth value, or None if that is unknown or
     the reason is not a condition. `sentence` says the same in the protocol's terms, if there is an `@explanation`.
-    `part` is its place in the story of a stall.
+    `part` is its place in the story of a stall, and `attempt` the run that it summarises there.
     """
 
     expression: str
@@ -77,6 +86,7 @@ class Reason:
     value: bool | None = field(default=None, compare=False)
     sentence: str = field(default="", compare=False)
     part: StallPart | None = field(default=None, compare=False)
+    attempt: Attempt | None = field(default=None, compare=False, repr=False)
 
     @property
     def summary(self) -> str:

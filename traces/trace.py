@@ -9,7 +9,7 @@ from ..models.language import ModelError
 from ..models.language.errors import suggest_names
 from .data import TraceData
 from .export import EXPORTERS
-from .export.graph import build_causality_graph, build_state_path
+from .export.attempt import build_whole_causality_graph, build_whole_state_path
 from .export.text import format_trace_title
 
 if TYPE_CHECKING:
@@ -66,7 +66,7 @@ class Trace(TraceData):
         With `flat`, nested values become JSON text, such as `state_json`. The writers of networkx for GraphML, GEXF and
         GML need that.
         """
-        return build_state_path(self, flat)
+        return build_whole_state_path(self, flat)
 
     def causality(self) -> networkx.MultiDiGraph[int]:
         """Return the happens-before graph (Lamport, "Time, Clocks, and the Ordering of Events", 1978).
@@ -75,4 +75,4 @@ class Trace(TraceData):
         process, each send to its deliveries, and the change of a field to an action of the protocol that reads it. A
         lost message has no edge; its send lists it in `lost_json`.
         """
-        return build_causality_graph(self)
+        return build_whole_causality_graph(self)

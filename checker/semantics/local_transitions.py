@@ -235,9 +235,13 @@ class LocalTransitions:
         seat.hear, seat.on_sync = hear or _need_inbox, on_sync
         try:
             arguments = self._shape.thaw_arguments(step.process, method, step.arguments)
-            return run_guarded(step, getattr(process, method), arguments)
+            return run_guarded(step, self.substitute(step, getattr(process, method)), arguments)
         finally:
             seat.hear, seat.on_sync = _need_inbox, bool  # a system is pickled with its views
+
+    def substitute(self, step: Step, method: Callable[..., None]) -> Callable[..., None]:
+        """Return the code that runs for a step. The explanation of a stall replaces this, in a system of its own."""
+        return method
 
     def list_receivers(self, step: Step, number: int, fields: Locals, inbox: Inbox | None) -> list[Ref[Any]]:
         """Return the processes to which a step sends, even if it exceeds a bound or fails afterwards."""

@@ -277,7 +277,7 @@ class System(Instance):
 
     def _call(self, state: State, step: Step) -> bool:
         lend = self._running.lend_all if step.kind is Kind.INITIAL else self._running.lend_protocol
-        method = getattr(lend(state), step.name)
+        method = self.moves.substitute(step, getattr(lend(state), step.name))
         return run_guarded(step, method, self.shape.thaw_arguments(None, step.name, step.arguments))
 
     def _variants(

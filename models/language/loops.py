@@ -44,15 +44,21 @@ def prepare_loops(
     def edit(definition: ast.FunctionDef) -> bool:
         written.append(copy.deepcopy(definition))
         definition.body = copy.deepcopy(definition.body)  # it may be that of an earlier `written`
-        iterables = {orders.find_iterable(definition, place): level for place, level in levels.items()}
-        FillingWrapper(filled).visit(definition)
-        _Reordering(iterables).visit(definition)
-        _Counting(function.__code__.co_filename).visit(definition)
+        edit_loops(function, definition)
         return True
 
     rewrite(function, edit)
     if written:
         vars(function)[REWRITTEN] = written[0]
+
+
+def edit_loops(function: FunctionType, definition: ast.FunctionDef) -> None:
+    """Make the changes that `prepare_loops` has made to a function in a copy of its definition."""
+    levels, filled = _prepared.get(function, ({}, frozenset()))
+    iterables = {orders.find_iterable(definition, place): level for place, level in levels.items()}
+    FillingWrapper(filled).visit(definition)
+    _Reordering(iterables).visit(definition)
+    _Counting(function.__code__.co_filename).visit(definition)
 
 
 def forget_loops(function: FunctionType) -> None:

@@ -116,6 +116,10 @@ def recover(model):
     return check(model(), recovery=True, exactly=True, engine="reference")
 
 
+def list_causes(model):
+    return [reason for reason in recover(model).violation.trace.why if reason.part is StallPart.OBSTACLE]
+
+
 def bindings_with(label, model):
     return [dict(reason.bindings) for reason in recover(model).violation.trace.why if label in dict(reason.bindings)]
 
@@ -141,6 +145,7 @@ def test_the_report_says_what_cannot_happen_how_far_it_gets_and_what_stops_it():
         "              ignores = hosts[0] on_knock(Knock(door=back), guests[0])",
         "              m.door = back",
         "              self.door = front",
+        "experiment  without that test, recovery reaches the goal",
         "more        -v shows the state in which it stalls",
     ]
 
@@ -160,7 +165,8 @@ class Deaf(Host):
 
 def test_each_blocked_action_is_under_its_own_guard():
     why = recover(Visit.with_process(Deaf)).violation.trace.why
-    blocked = [(reason.expression, dict(reason.bindings).get("blocks")) for reason in why[-2:]]
+    guards = [(reason.expression, dict(reason.bindings).get("blocks")) for reason in why]
+    blocked = [(expression, action) for expression, action in guards if action]
     assert blocked == [("self.is_inside", "guests[0] sit()"), ("self.has_entered()", "guests[0] eat()")]
 
 
@@ -189,8 +195,8 @@ class Waiting(Deaf):
 
 
 def test_a_stall_shows_the_test_that_drops_the_last_vote():
-    (shown,) = bindings_with("ignores", Party.with_process(Tallying))
-    assert shown["len(self.callers)"] == "2"
+    first = list_causes(Party.with_process(Tallying))[0]
+    assert (first.summary, dict(first.bindings)["len(self.callers)"]) == ("len(self.callers) < 2 is false", "2")
 
 
 def test_a_stall_has_the_attempt_with_most_votes():
@@ -269,21 +275,20 @@ class Recounting(Shy):
 
 
 @pytest.mark.parametrize(
-    ("process", "summary", "label"),
+    ("process", "summaries", "label"),
     [
-        (Tidying, "m.door == self.door is false", "ignores"),
-        (Forgetting, "self.is_asleep is true", "ignores"),
-        (Shy, "self.is_shy is true", "blocks"),
-        (Choosy, "match self.is_shy", "blocks"),
+        (Tidying, ["m.door == self.door is false"], "ignores"),
+        (Forgetting, ['m.door == "front" is false', "self.is_asleep is true"], "ignores"),
+        (Shy, ["self.is_shy is true"], "blocks"),
+        (Choosy, ["match self.is_shy"], "blocks"),
     ],
 )
-def test_a_stall_is_stopped_by_the_branch_that_decides(process, summary, label):
-    why = recover(Visit.with_process(process)).violation.trace.why
-    causes = [(reason.summary, reason.bindings[0][0]) for reason in why if reason.part is StallPart.OBSTACLE]
-    assert causes == [(summary, label)]
+def test_a_stall_is_stopped_by_the_branch_that_decides(process, summaries, label):
+    causes = [(reason.summary, reason.bindings[0][0]) for reason in list_causes(Visit.with_process(process))]
+    assert causes == [(summary, label) for summary in summaries]
 
 
-def test_a_guard_that_rebinds_a_name_is_shown_whole():
+def test_a_guard_that_rebinds_a_name_is_not_evaluated_again():
     why = recover(Visit.with_process(Recounting)).violation.trace.why
     (guard,) = [reason for reason in why if ("blocks", "guests[0] knock()") in reason.bindings]
-    assert (guard.expression, guard.value) == ("is_shy and (is_shy := self.is_inside)", False)
+    assert (guard.expression, guard.value, len(guard.bindings)) == ("is_shy := self.is_inside", False, 1)

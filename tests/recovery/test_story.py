@@ -29,9 +29,11 @@ def list_labels(trace, **options):
 )
 def test_the_story_of_a_reported_stall_has_its_cause_and_leaves_the_rest_to_the_full_form(name, cause):
     trace = check_for(load(str(STALLS / f"{name}.py"), []).model()).violation.trace
-    assert list_labels(trace) == ["because", "furthest", "goal unmet", "stopped by"]
+    assert list_labels(trace) == ["because", "furthest", "goal unmet", "stopped by", "experiment"]
     assert dict(format_story(trace.why))["furthest"].startswith("the best attempt to recover takes ")
     assert dict(format_story(trace.why))["stopped by"].startswith(cause)
-    assert list_labels(trace, in_full=True) == ["because", "furthest", "state", "goal unmet", "stopped by", "also"]
+    assert dict(format_story(trace.why))["experiment"].endswith("recovery reaches the goal")
+    labels = ["because", "furthest", "state", "goal unmet", "stopped by", "experiment", "also"]
+    assert list_labels(trace, in_full=True) == labels
     for full in (trace.export("text"), "\n".join(build_viewer_data(trace)["violated"])):
         assert all(reason.summary in full for reason in trace.why[1:])

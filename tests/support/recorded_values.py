@@ -8,7 +8,6 @@ import ast
 import builtins
 import gc
 import re
-import sys
 from contextlib import contextmanager, suppress
 from functools import cache
 from pathlib import Path
@@ -19,14 +18,15 @@ from unittest.mock import patch
 from quorate.checker.semantics import StepFailed
 from quorate.checker.semantics.recovery.stall import find_stall
 from quorate.traces.display.model_values import order_values, show
-from quorate.traces.explanation import obstacles
 from quorate.traces.explanation.causes import analyse_steps
+from quorate.traces.explanation.stalls.experiments import Laboratory, follow_moves
+from quorate.traces.explanation.stalls.obstacles import format_call
 from quorate.traces.replaying.recovery import recovery_checker
 from quorate.traces.replaying.violations import explained, find_property
 
 RECORDED = (ast.BoolOp, ast.Compare, ast.Call, ast.UnaryOp, ast.BinOp, ast.IfExp, ast.NamedExpr, ast.Constant)
 PLACES = (ast.Name, ast.Attribute, ast.Subscript)
-REFUSALS = ("ignores", "refuses", "only answers")
+REFUSALS = ("ignores", "refuses", "only answers", "cuts short")
 
 
 class Evaluation(NamedTuple):
@@ -279,10 +279,9 @@ def compare_stall(trace, reasons):
     stuck = recovery_checker(trace.system, trace.violated, trace.recovery).find_stuck(trace.moments[-1].state)
     recovery, stall = stuck.search.system, find_stall(stuck.search, stuck.start)
     end, system = stall.ends[0], recovery.system
-    steps = [(taken.step, taken.node) for taken in obstacles._list_steps(stuck, stall) if taken.step.envelope]
-    for number, local in enumerate(end):
-        actions = recovery.steps.possible(number, recovery.locals.value[local].fields, listed_up_to=sys.maxsize)
-        steps += [(action.step, end) for action in actions]
+    laboratory, attempt = Laboratory(recovery), follow_moves(recovery, stuck.start[0], stall.moves)
+    runs = [*laboratory.survey(stall.ends), *laboratory.survey(stuck.start, attempt)]
+    steps = [(run.situation.step, run.situation.node) for run in runs]
     compared = []
     with recording(reasons) as record:
 
@@ -296,8 +295,7 @@ def compare_stall(trace, reasons):
             if labels:  # a reason without one is a part of the test before it
                 calls = re.split(r"(?<=\)), (?=(?:\w+\[\d+\] )?[a-z_]+\()", labels[0])
                 runs = [
-                    [run(step, node) for step, node in steps if obstacles._format_call(system, step) == named]
-                    for named in calls
+                    [run(step, node) for step, node in steps if format_call(system, step) == named] for named in calls
                 ]
             compared += [(reason, any(is_confirmed(reason, one) for one in of_call)) for of_call in runs]
     return compared

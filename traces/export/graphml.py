@@ -6,7 +6,7 @@ import io
 from typing import TYPE_CHECKING
 
 from ..data import TraceData
-from .graph import build_causality_graph, build_state_path
+from .attempt import build_whole_causality_graph, build_whole_state_path
 
 if TYPE_CHECKING:
     import networkx
@@ -14,12 +14,12 @@ if TYPE_CHECKING:
 
 def export_graphml(trace: TraceData) -> str:
     """Export the state path, with a node per state and an edge per step."""
-    return serialise_graphml(build_state_path(trace, flat=True))
+    return serialise_graphml(build_whole_state_path(trace, flat=True))
 
 
 def export_events_graphml(trace: TraceData) -> str:
     """Export the happens-before graph."""
-    return serialise_graphml(build_causality_graph(trace))
+    return serialise_graphml(build_whole_causality_graph(trace))
 
 
 def serialise_graphml(graph: networkx.MultiDiGraph[int]) -> str:

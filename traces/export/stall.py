@@ -13,6 +13,7 @@ _LABELS = {
     StallPart.STATE: "state",
     StallPart.GOAL: "goal unmet",
     StallPart.OBSTACLE: "stopped by",
+    StallPart.EXPERIMENT: "experiment",
     StallPart.OTHER_OBSTACLE: "also",
 }
 

@@ -123,7 +123,7 @@ def format_trace_title(trace: TraceData) -> str:
 
 def format_first_state(trace: TraceData) -> Iterator[str]:
     """Yield the lines for step 0, with the whole state if it is assumed, and else what `@initial` gave processes."""
-    if trace.from_anywhere:
+    if trace.from_anywhere and (trace.kind != "run" or trace.assumes):
         satisfied = f"satisfies {', '.join(trace.assumes)}" if trace.assumes else "is any"
         yield f"counterexample to induction: the first state {satisfied}; it need not be reachable"
     yield f"   0  {format_encoded_step(trace.steps[0])}"
@@ -255,9 +255,17 @@ def format_causes(trace: TraceData, *, in_full: bool = False) -> Iterator[list[s
 def format_story(reasons: Sequence[Reason], *, in_full: bool = False) -> Iterator[tuple[str, str]]:
     """Yield the rows of the story of a stall, each with its label."""
     for label, reason in tell_story(reasons, in_full=in_full):
-        cause, *bindings = _format_cause(reason)
+        cause, *details = _format_cause(reason)
+        if reason.attempt and reason.part:
+            details = list(_format_attempt(TraceData(*reason.attempt)))
         yield label, cause
-        yield from (("", f"  {binding}") for binding in bindings)
+        yield from (("", f"  {detail}") for detail in details)
+
+
+def _format_attempt(attempt: TraceData) -> Iterator[str]:
+    for step, notes in annotate_steps(attempt, budgets=False):
+        yield f"+{step['number']:<3}{format_encoded_step(step)}"
+        yield from (f"      {note}" for note in notes)
 
 
 def format_story_lines(reasons: Sequence[Reason], *, in_full: bool = False) -> Iterator[str]:

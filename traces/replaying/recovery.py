@@ -17,7 +17,8 @@ from ...models.language import ModelError
 from ...models.language.errors import suggest_names
 from ...models.language.recovery import recovery_goals
 from ..display.encoded_values import format_encoded, format_encoded_step
-from ..explanation.obstacles import list_obstacles
+from ..explanation.stalls.attempt import build_attempt
+from ..explanation.stalls.obstacles import list_obstacles
 from ..explanation.why import explain
 from ..moments import Reason, StallPart
 from ..stored.steps import encode_step
@@ -97,15 +98,17 @@ def _describe_certainty(certainty: Certainty) -> str:
 def _describe_stall(stuck: Stuck, stall: Stall) -> Iterator[Reason]:
     system = stuck.search.system.system
     fields = list_changed_fields(system, stuck.search.system.decode(stall.ends[0]), stuck.down)
-    if not stall.steps:
+    if not stall.moves:
         yield Reason("recovery stalls in this state", "", 0, fields, part=StallPart.STATE)
         return
-    steps = [format_encoded_step(encode_step(system, step)) for step in stall.steps]
+    steps = [format_encoded_step(encode_step(system, move.step)) for move in stall.moves]
     rows = [(f"+{number}", step) for number, step in enumerate(steps, 1)]
     if len(rows) > MAX_STALL_STEPS:
         half = MAX_STALL_STEPS // 2
         rows[half:-half] = [(f"+{half + 1} to +{len(rows) - half}", "...")]
-    yield Reason("the attempt that gets furthest takes these steps", "", 0, tuple(rows), part=StallPart.ATTEMPT)
+    text = "the attempt that gets furthest takes these steps"
+    attempt = build_attempt(stuck.search.system, stuck.start, stall)
+    yield Reason(text, "", 0, tuple(rows), part=StallPart.ATTEMPT, attempt=attempt)
     yield Reason("it stalls in this state", "", 0, fields, part=StallPart.STATE)
 
 

@@ -48,9 +48,10 @@ def _restore_truth_values(trace: Trace) -> Trace:
     if trace.kind == "stuck" and current:  # its first reason states a certainty that needs an analysis of the model
         current = (trace.why[0], *current[1:])
     if [(r.expression, r.bindings) for r in current] != [(r.expression, r.bindings) for r in trace.why]:
-        return trace
+        attempt = next((reason.attempt for reason in current if reason.attempt), None)
+        return replace(trace, why=(replace(trace.why[0], attempt=attempt), *trace.why[1:])) if attempt else trace
     pairs = zip(trace.why, current, strict=True)
-    restored = (replace(old, value=new.value, sentence=new.sentence, part=new.part) for old, new in pairs)
+    restored = (replace(new, file=old.file, line=old.line) for old, new in pairs)
     return replace(trace, why=tuple(restored))
 
 

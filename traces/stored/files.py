@@ -153,7 +153,10 @@ def _encode_trace(trace: TraceData) -> dict[str, Any]:
         tuple(trace.recovery.without),
         trace.definition,
     )
-    return _encode_recording(Recording(header, trace.steps, trace.why))
+    encoded = _encode_recording(Recording(header, trace.steps, trace.why))
+    if trace.attempt:
+        encoded["attempt"] = _encode_trace(trace.attempt)
+    return encoded
 
 
 def _encode_recording(recording: Recording) -> dict[str, Any]:

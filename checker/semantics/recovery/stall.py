@@ -18,44 +18,54 @@ DEAD_END_STEPS = 12
 
 
 class Stall(NamedTuple):
-    """The `steps` of a synchronous run from a stuck state, and the state at which it `ends`."""
+    """The `moves` of a synchronous run, the state at which it `ends`, and how many fields the goal `reads` there."""
 
-    steps: tuple[Step, ...]
+    moves: tuple[Move, ...]
     ends: Point
+    reads: int
 
 
-def find_stall(search: RecoverySearch, start: Point) -> Stall:
-    """Return the run that gets furthest towards the goal.
+def find_stall(search: RecoverySearch, start: Point, work: int = MAX_WORK) -> Stall:
+    """Return the run that gets furthest towards the goal. In an experiment, that may be one that reaches it.
 
     That is the one after which the goal reads most fields before it is false, then the one with most kinds of step,
     and then the one with most votes. A needless choice, such as a view with a server that is down, leaves later steps
-    of the protocol out.
+    of the protocol out. If the goal is not reached, `system.pruned` has the bounds that stopped a step.
     """
-    system, last_work = search.system, search.work + MAX_WORK
+    system, last_work = search.system, search.work + work
     moves, first = search.deliver_all(start)
-    runs = {first: _keep_effective(search, start, moves)}
-    ranks = {first: _rank(search, first, runs[first])}
+    runs = {first: tuple(moves)}
+    effective = {first: _keep_effective(start, moves)}
+    ranks = {first: _rank(search, first, effective[first])}
     frontier = [(ranks[first], 0, first)]
     dead_ends: set[Point] = set()
+    pruned: set[str] = set()
+    if system.is_goal(first[0]):
+        return Stall(runs[first], first, -ranks[first][0])
     while frontier and search.work < last_work:
         *_, point = heapq.heappop(frontier)
         dead_ends.add(point)
+        pruned |= system.pruned
         system.pruned.clear()
         for move in system.actions(point[0]):
             deliveries, after = search.deliver_all(system.apply(*point, move))
             if after[0][:-1] != point[0][:-1] or system.decode(after[0]).shared != system.decode(point[0]).shared:
                 dead_ends.discard(point)
             if after not in runs:
-                runs[after] = (*runs[point], *_keep_effective(search, point, [move, *deliveries]))
-                ranks[after] = _rank(search, after, runs[after])
+                runs[after] = (*runs[point], move, *deliveries)
+                effective[after] = (*effective[point], *_keep_effective(point, [move, *deliveries]))
+                ranks[after] = _rank(search, after, effective[after])
+                if system.is_goal(after[0]):
+                    return Stall(runs[after], after, -ranks[after][0])
                 heapq.heappush(frontier, (ranks[after], len(runs), after))
         if system.pruned:  # it ends only because of a bound
             dead_ends.discard(point)
-    best = min(runs, key=lambda point: (ranks[point], len(runs[point]) - DEAD_END_STEPS * (point in dead_ends)))
-    return Stall(runs[best], best)
+    system.pruned |= pruned
+    best = min(runs, key=lambda point: (ranks[point], len(effective[point]) - DEAD_END_STEPS * (point in dead_ends)))
+    return Stall(runs[best], best, -ranks[best][0])
 
 
-def _keep_effective(search: RecoverySearch, before: Point, moves: list[Move]) -> tuple[Step, ...]:
+def _keep_effective(before: Point, moves: list[Move]) -> tuple[Step, ...]:
     """Return the steps of the moves that change a local state or send a message."""
     node, steps = list(before[0]), []
     for move in moves:

@@ -30,7 +30,7 @@ class RecoverySteps:
     """The steps of each *owner*: a process by its number, or the protocol as the last.
 
     `listed` has them in order, except those that the system leaves out. An action that draws its arguments is there
-    once, without any.
+    once, without any. `possible` draws them, unless the action has at most `listed_up_to` choices.
 
     Raises: `ModelError` if the goal has a probe and no action accepts one.
     """
@@ -38,12 +38,13 @@ class RecoverySteps:
     def __init__(self, system: System, goal: RecoveryGoal) -> None:
         shape = system.shape
         self.listed = _list_steps(system, goal)
+        self.listed_up_to = 0
         owners: list[ProcessShape | Shape] = [*(shape.shapes[ref.cluster] for ref in system.refs), shape]
         self._declared = [owner.fields for owner in owners]
         self._drawing = [{method.name: method for method in owner.actions if method.draws} for owner in owners]
 
-    def possible(self, owner: int, fields: Locals, *, listed_up_to: int = 0) -> list[RecoveryStep]:
-        """Return the steps that these fields of an owner may enable, and all of an action with this few choices."""
+    def possible(self, owner: int, fields: Locals) -> list[RecoveryStep]:
+        """Return the steps that these fields of an owner may enable."""
         drawing = self._drawing[owner]
         if not drawing:
             return self.listed[owner]
@@ -51,7 +52,7 @@ class RecoverySteps:
         for listed in self.listed[owner]:
             if method := drawing.get(listed.step.name):
                 process = listed.step.process
-                if method.arguments.cardinality <= listed_up_to:
+                if method.arguments.cardinality <= self.listed_up_to:
                     drawn = list_all_steps(method, process)
                 else:
                     drawn = draw_steps(method, self._declared[owner], fields, process)

@@ -120,6 +120,7 @@ class RecoverySystem:
         self.system.moves.slack = slack
         self.system.moves.spares_ghosts = _has_ghost_with_literal_range(self.system)
         self.goal = goal
+        self.scope, self.origin, self.wider = scope, origin, wider
         self.steps = RecoverySteps(self.system, goal)
         origin, stored = origin or self.system, scope.bounds.stored if scope.bounds else None
         self.states = RaisedStates(origin, self.system, stored)

@@ -292,7 +292,7 @@ class _Tracer:
         if call.current is None:
             return
         self._note_assignments(call, call.current)
-        for target in _list_targets(call.current.node):
+        for target in list_targets(call.current.node):
             match target:
                 case ast.Name(id=name, ctx=ast.Store()):
                     call.variables[name] = call.current.inputs
@@ -360,7 +360,7 @@ def _walk_own(node: ast.stmt) -> Iterator[ast.AST]:
             yield from ast.walk(child)
 
 
-def _list_targets(node: ast.stmt) -> Iterator[ast.expr]:
+def list_targets(node: ast.stmt) -> Iterator[ast.expr]:
     """Yield the variables and fields that a statement assigns, or may change in place."""
     for part in _walk_own(node):
         match part:
