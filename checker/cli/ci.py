@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import shlex
 from collections.abc import Iterator, Sequence
 from contextlib import closing
 from dataclasses import replace
@@ -16,13 +17,14 @@ from ..core import Result
 from ..core.results.proof import Proof
 from ..reporting.cases import format_case_table, format_counterexamples, format_replay_details
 from ..reporting.console import print_stderr, print_stdout
-from ..reporting.formats import CaseOutcome, ChangeReview, ReportCase
+from ..reporting.formats import CaseOutcome, ChangeReview, NotChecked, ReportCase
 from ..reporting.trace_files import save_counterexamples
 from ..reporting.wrapping import fit_terminal
 from ..runtime.cache import caching_on_disk
 from ..workflows.ci.changes import changed_since, find_merge_base
 from ..workflows.ci.configuration import Configuration, find_repository, load_configuration
 from ..workflows.ci.entry import ConfiguredCheck
+from ..workflows.ci.next_steps import with_next_step
 from ..workflows.ci.regression_traces import orphan_traces
 from ..workflows.ci.scheduler import run_configured_checks
 from . import options
@@ -34,6 +36,8 @@ from .reporting import ReportTarget, write_reports
 
 _FAILURES = (CaseOutcome.VIOLATED, CaseOutcome.ERROR, CaseOutcome.INCONCLUSIVE)
 """The failing outcomes, in order of precedence."""
+
+_ENDED_EARLY = "not checked: the run was stopped"
 
 
 @click.command("ci", cls=Subcommand)
@@ -83,13 +87,12 @@ def command(
         entries = [replace(entry, is_strict=True) for entry in entries]
     cases = orphan_traces(configuration)
     stopped: list[ReportCase] = []
-    uncompared = []
+    is_compared = not base
     try:
         _run_checks(entries, cases, keep_going, only_kept)
-        if base and _is_broken(cases, entries):
-            uncompared.append((f"against {base}", "not compared until the checks pass"))
-        elif base is not None:
+        if base == "" or (base and not _is_broken(cases, entries)):
             _compare_with(base, configuration, cases, accepts_steps=accept_steps)
+            is_compared = True
     except KeyboardInterrupt:
         if not only_kept:
             stopped += _stopped_proofs(entries, cases)
@@ -102,9 +105,17 @@ def command(
         order = [entry.name for entry in configuration.entries]
         cases.sort(key=lambda case: order.index(case.name) if case.name in order else -1)
         _print_details(cases, entries)
-        skipped = [*uncompared, *_skipped_checks(configuration, entries, cases, revision)]
-        print_stdout(fit_terminal(format_case_table(cases, skipped)))
-        write_reports([*cases, *stopped], reports)
+        rows = [*cases, *stopped]
+        rows += list(_list_unchecked(configuration, entries, rows, revision, only_kept=only_kept))
+        if not is_compared:
+            reason = "not compared until the checks pass" if _is_broken(cases, entries) else _ENDED_EARLY
+            rows.append(
+                ReportCase(
+                    f"against {base}", shlex.join(["quorate", "ci", f"--compare={base}"]), NotChecked(reason), 0.0
+                )
+            )
+        print_stdout(fit_terminal(format_case_table(rows)))
+        write_reports(rows, reports)
     if not entries:
         print_stdout(fit_terminal(f"nothing to check: no relevant changes since {revision}"))
     raise click.exceptions.Exit(_status(cases))
@@ -154,14 +165,28 @@ def _stopped_proofs(entries: Sequence[ConfiguredCheck], cases: Sequence[ReportCa
             yield ReportCase(entry.name, entry.command, proof, 0.0, place=entry.places["name"])
 
 
-def _skipped_checks(
-    configuration: Configuration, entries: Sequence[ConfiguredCheck], cases: Sequence[ReportCase], revision: str | None
-) -> Iterator[tuple[str, str]]:
-    """Yield the name of each check that has no result, with the reason."""
-    known, chosen = {case.name for case in cases}, {entry.name for entry in entries}
+def _list_unchecked(
+    configuration: Configuration,
+    entries: Sequence[ConfiguredCheck],
+    cases: Sequence[ReportCase],
+    revision: str | None,
+    *,
+    only_kept: bool,
+) -> Iterator[ReportCase]:
+    """Yield a case for each configured check that has no result."""
+    finished, chosen = {case.name for case in cases}, {entry.name for entry in entries}
     for entry in configuration.entries:
-        if entry.name not in known:
-            yield entry.name, "not checked" if entry.name in chosen else f"unchanged since {revision}"
+        if entry.name in finished:
+            continue
+        if entry.name not in chosen:
+            result = NotChecked(f"not checked: unchanged since {revision}", is_intended=True)
+        elif only_kept:
+            result = NotChecked("not checked: --only-kept runs no search", is_intended=True)
+        elif any(case.outcome is CaseOutcome.VIOLATED for case in cases):
+            result = NotChecked("not checked: the run ended at a violation")
+        else:
+            result = NotChecked(_ENDED_EARLY)
+        yield with_next_step(ReportCase(entry.name, entry.command, result, 0.0), entry)
 
 
 def _print_details(cases: Sequence[ReportCase], entries: Sequence[ConfiguredCheck]) -> None:

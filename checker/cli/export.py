@@ -52,7 +52,10 @@ def command(
     require_writable(output)
     if form != "json":  # no other format can be read back
         require_not_input([trace], output)
-    counterexample = _load(read_saved_trace(trace), ModelResolver(model, candidates, {}, node))
+    recording, models = read_saved_trace(trace), ModelResolver(model, candidates, {}, node)
+    counterexample = _load(recording, models)
+    if form == "html":  # its command must name the model as it is found today
+        counterexample = replace(counterexample, model=models.model(recording).name)
     write_output(EXPORTERS[form](replace(counterexample, watched=watched)), output)
 
 

@@ -1,4 +1,8 @@
-"""SVG rendering of state graphs. Lengths are in pixels."""
+"""SVG rendering of state graphs. Lengths are in pixels.
+
+A graph shrinks to the width of its window. If it is much wider, its caption and initial state are drawn larger so that
+they stay readable, and each state links to a view of its surroundings. That needs no script, which many hosts block.
+"""
 
 from __future__ import annotations
 
@@ -20,7 +24,12 @@ ARROWHEAD_LENGTH = 7.0
 
 PORT_SPACING = 9.0
 
+WINDOW_WIDTH, WINDOW_HEIGHT = 1300.0, 650.0
+"""The part of a graph that a usual window shows at full size."""
+
 STYLE = """
+svg.quorate:root { max-width: 100%; height: auto; }
+svg.quorate:root:has(view:target) { width: 100%; height: 100%; }
 .state rect { fill: var(--box); stroke: var(--faint); }
 .state.initial rect { stroke: var(--ink); stroke-width: 2.5; }
 .state.violated rect { fill: var(--wrong-box); stroke: var(--wrong); stroke-width: 2.5; stroke-dasharray: 7 3; }
@@ -55,21 +64,39 @@ class _StateDiagram:
         self._layout = LayeredLayout(
             [*map(measure_text, self._node_labels.values())], [self._depths[node] for node in graph], arrows
         )
+        self._zoom = max(1.0, self._layout.width / WINDOW_WIDTH)
+        first_row = [node for node in graph if self._depths[node] == 0]
+        self._first = first_row[0] if len(first_row) == 1 else None  # several would overlap if they grew
 
     def render(self) -> Element:
         """Render the caption, edges and nodes."""
         head: Text = [(self._graph.model, "title"), *((note, "note") for note in self._notes())]
-        top, width = MARGIN + LINE_HEIGHT * (len(head) + 1), max(self._layout.width, measure_text(head).width)
+        if self._zoom > 1:
+            head.append(("click a state to zoom in, and go back to see all", "note"))
+        width = max(self._layout.width, measure_text(head).width * self._zoom)
+        left = MARGIN + (width - self._layout.width) / 2
+        top = (MARGIN + LINE_HEIGHT * (len(head) + 1)) * self._zoom
+        if self._first is not None:
+            top += self._layout.items[self._first].box.height * (self._zoom - 1)
         picture = create_svg(
             width + 2 * MARGIN, top + self._layout.height + MARGIN, ", ".join(t for t, _ in head), STYLE
         )
-        draw_text(picture, head, MARGIN - PADDING, MARGIN / 2)
-        inside = add(picture, "g", transform=f"translate({MARGIN + (width - self._layout.width) / 2:.1f} {top})")
+        draw_text(add(picture, "g", transform=f"scale({self._zoom:.2f})"), head, MARGIN - PADDING, MARGIN / 2)
+        inside = add(picture, "g", transform=f"translate({left:.1f} {top:.1f})")
         for number, ends in enumerate(self._steps):
             self._draw_steps(inside, number, ends)
         for node in self._graph:
-            self._draw_state(inside, node)
+            if self._zoom > 1:
+                self._add_view(picture, node, left, top)
+                self._draw_state(add(inside, "a", href=f"#state-{node}"), node)
+            else:
+                self._draw_state(inside, node)
         return picture
+
+    def _add_view(self, picture: Element, node: int, left: float, top: float) -> None:
+        item = self._layout.items[node]
+        x, y = left + item.x - WINDOW_WIDTH / 2, top + item.y + item.box.height / 2 - WINDOW_HEIGHT / 2
+        add(picture, "view", id=f"state-{node}", viewBox=f"{x:.0f} {y:.0f} {WINDOW_WIDTH:.0f} {WINDOW_HEIGHT:.0f}")
 
     def _notes(self) -> Iterator[str]:
         bounds = str(self._graph.graph["bounds"])
@@ -91,6 +118,9 @@ class _StateDiagram:
             marks.append("violated")
         state = add(parent, "g", class_=" ".join(["state", *marks]))
         left = item.x - item.box.width / 2
+        if node == self._first and self._zoom > 1:  # it grows from the middle of its lower edge, where its steps begin
+            x, y = item.x * (1 - self._zoom), (item.y + item.box.height) * (1 - self._zoom)
+            state.set("transform", f"translate({x:.1f} {y:.1f}) scale({self._zoom:.4f})")
         add(state, "rect", x=left, y=item.y, width=item.box.width, height=item.box.height, rx=5)
         draw_text(state, self._node_labels[node], left, item.y)
 

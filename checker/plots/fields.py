@@ -87,12 +87,12 @@ def _tally(value: Any) -> Any:
     return ", ".join(f"{times} {TIMES} {text}" for text, times in sorted(counts.items()))
 
 
-def format_label_lines(owned: ValuesByOwner) -> list[str]:
-    """Format values as `servers[0] LEADER`, adding field names if there are several."""
+def format_label_lines(owned: ValuesByOwner, *, has_names: bool) -> list[str]:
+    """Format values as `servers[0] role LEADER`. Without `has_names`, a process's only field is not named."""
     lines = []
     for owner, fields in owned:
         named = [f"{name} {format_encoded(value)}" for name, value in fields.items()]
-        bare = len(fields) == 1 and owner
+        bare = len(fields) == 1 and not has_names
         if owner:
             shown = map(format_encoded, fields.values()) if bare else named
             lines.append(f"{owner} {', '.join(shown)}")

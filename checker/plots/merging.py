@@ -34,7 +34,9 @@ def merge_states(graph: GraphData, names: Sequence[str], count: bool) -> GraphDa
     shown = {node: _project(state, fields, count) for node, state in values.items()}
     # With no fields selected, keep states distinct even if their labels are equal.
     keys = {node: json.dumps(owned if names or count else node) for node, owned in shown.items()}
-    merging = _QuotientBuilder(graph, shown, keys, by_action=bool(names or count))
+    # The caption names the field of a graph that is merged by one.
+    labels = {node: "\n".join(format_label_lines(owned, has_names=len(names) != 1)) for node, owned in shown.items()}
+    merging = _QuotientBuilder(graph, labels, keys, by_action=bool(names or count))
     result = merging.merged
     # Use the original graph's path, since a path through merged nodes may not be a real run.
     result.graph["way"] = set(pairwise(merging.numbers[keys[node]] for node in find_path_to_violation(graph)))
@@ -52,24 +54,20 @@ def _project(values: Values, fields: Sequence[StateField], count: bool) -> Value
 
 
 class _QuotientBuilder:
-    def __init__(
-        self, graph: GraphData, shown: dict[int, ValuesByOwner], keys: dict[int, str], *, by_action: bool
-    ) -> None:
+    def __init__(self, graph: GraphData, labels: dict[int, str], keys: dict[int, str], *, by_action: bool) -> None:
         self.merged = type(graph)(**graph.graph)
         self._prefix = _find_common_prefix({data["action"] for _, _, data in graph.edges(data=True)})
         self.numbers: dict[str, int] = {}
         self._label = "action" if by_action else "step"
         for node, data in graph.nodes(data=True):
-            self._add(keys[node], shown[node], data)
+            self._add(keys[node], labels[node], data)
         for start, end, data in graph.edges(data=True):
             self._connect(self.numbers[keys[start]], self.numbers[keys[end]], data)
 
-    def _add(self, key: str, owned: ValuesByOwner, data: dict[str, Any]) -> None:
+    def _add(self, key: str, label: str, data: dict[str, Any]) -> None:
         number = self.numbers.setdefault(key, len(self.numbers))
         if number not in self.merged:
-            self.merged.add_node(
-                number, label="\n".join(format_label_lines(owned)), states=0, initial=False, violates={}
-            )
+            self.merged.add_node(number, label=label, states=0, initial=False, violates={})
         node = self.merged.nodes[number]
         node["states"] += 1
         node["initial"] |= data["initial"]

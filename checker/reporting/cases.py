@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
 from ...models.language import ModelError
@@ -12,7 +12,7 @@ from ..core import Result, Verdict
 from ..core.results.proof import Proof, ProofOutcome
 from ..core.results.search_result import describe_assumptions
 from . import coverage_text
-from .formats import CaseOutcome, ChangeReview, ReportCase
+from .formats import CaseOutcome, ChangeReview, NotChecked, ReportCase
 from .open_runs import format_open_runs
 from .proof_text import describe_scope, format_proof_counterexample, reason
 from .text import format_counterexample, format_titled_trace
@@ -21,23 +21,22 @@ from .verdicts import format_label
 _LABEL_WIDTH = max(len(outcome.value) for outcome in CaseOutcome)
 
 
-def format_case_table(cases: Sequence[ReportCase], skipped: Iterable[tuple[str, str]]) -> str:
-    """Format one row per case and skipped check. Passing saved traces share a single row.
+def format_case_table(cases: Sequence[ReportCase]) -> str:
+    """Format one row per case. Passing saved traces share a single row.
 
-    A row that has not passed is followed by its next step.
+    A row that has failed is followed by its next step.
     """
     replays = [case for case in cases if _is_passing_replay(case)]
     rows = [(_label_of(case), case.name, _describe(case)) for case in cases if not _is_passing_replay(case)]
     if replays:
         count = pluralise(len(replays), "trace")
         rows.insert(0, (_label(CaseOutcome.PASSED), "saved traces", f"{count} replayed, as expected"))
-    rows += [(" " * _LABEL_WIDTH, name, why) for name, why in skipped]
     width = max((len(name) for _, name, _ in rows), default=0)
     return "\n".join(f"{label}  {name:{width}}  {text}" for label, name, text in rows)
 
 
 def _describe(case: ReportCase) -> str:
-    if case.outcome is CaseOutcome.PASSED:
+    if case.outcome in (CaseOutcome.PASSED, CaseOutcome.NOT_CHECKED):
         return summarise_case(case)
     return f"{summarise_case(case)}\n{' ' * _LABEL_WIDTH}  {case.next_step}"
 
@@ -57,6 +56,8 @@ def _is_passing_replay(case: ReportCase) -> bool:
 
 
 def _label_of(case: ReportCase) -> str:
+    if case.outcome is CaseOutcome.NOT_CHECKED:
+        return " " * _LABEL_WIDTH
     return format_label(case.label, case.outcome.status, _LABEL_WIDTH)
 
 
@@ -71,7 +72,7 @@ def summarise_case(case: ReportCase) -> str:
     match case.found:
         case ModelError():
             return case.found.what
-        case Replayed() | ChangeReview():
+        case Replayed() | ChangeReview() | NotChecked():
             return str(case.found)
         case Proof():
             return _summarise_proof(case.found)

@@ -2,7 +2,10 @@
 
 from __future__ import annotations
 
+import shlex
 import shutil
+import subprocess
+import sys
 from collections.abc import Iterator
 from pathlib import Path
 from typing import TYPE_CHECKING
@@ -15,7 +18,18 @@ from ..tools import give_up, require_package
 if TYPE_CHECKING:
     from playwright.sync_api import Browser, Page
 
-WIDE, NARROW = 1400, 400
+LAPTOP, TABLET, PHONE = {"width": 1366, "height": 650}, {"width": 880, "height": 900}, {"width": 390, "height": 720}
+
+windows = pytest.mark.parametrize("window", [LAPTOP, PHONE], ids=["laptop", "phone"])
+
+FORGETFUL = """\
+from quorate.models.language import Ref, volatile
+from quorate.models.raft import Server
+
+
+class Forgetful(Server):
+    voted_for: Ref[Server] | None = volatile(None)
+"""
 
 
 @pytest.fixture(scope="session")
@@ -35,7 +49,7 @@ def browser() -> Iterator[Browser]:
 @pytest.fixture
 def page(browser: Browser) -> Iterator[Page]:
     """Yield a blank page, then check that it logged nothing and contacted no other host."""
-    page = browser.new_page(viewport={"width": WIDE, "height": 900}, accept_downloads=True)
+    page = browser.new_page(viewport=LAPTOP, accept_downloads=True, permissions=["clipboard-read", "clipboard-write"])
     logged: list[str] = []
     requested: set[str] = set()
     page.on("console", lambda message: logged.append(message.text))
@@ -43,7 +57,8 @@ def page(browser: Browser) -> Iterator[Page]:
     page.on("request", lambda request: requested.add(request.url.partition("#")[0]))
     yield page
     page.close()
-    assert not logged
+    # Chromium itself logs a request that fails, and some tests stop the server.
+    assert [line for line in logged if not line.startswith("Failed to load resource")] == []
     assert {urlsplit(url).hostname for url in requested} <= {None, "127.0.0.1"}, requested
 
 
@@ -51,6 +66,42 @@ def show(page: Page, path: Path, text: str, address: str = "") -> None:
     """Write a page to a file and open it."""
     path.write_text(text, encoding="utf-8")
     page.goto(f"{path.as_uri()}{address}")
+
+
+def is_in_view(page: Page, selector: str) -> bool:
+    """Return whether the middle of an element is in the window, and nothing else covers it."""
+    return page.locator(selector).first.evaluate(
+        """element => {
+            const box = element.getBoundingClientRect();
+            return element.contains(document.elementFromPoint(box.x + box.width / 2, box.y + box.height / 2));
+        }"""
+    )
+
+
+def list_hidden(page: Page, *selectors: str) -> list[str]:
+    return [selector for selector in selectors if not is_in_view(page, selector)]
+
+
+def copy(page: Page, place: str) -> str:
+    """Press the button of a command, and return the text on the clipboard."""
+    button = page.locator(f"{place} .copy").first
+    button.click()
+    expect(button).to_have_text("Copied")
+    return page.evaluate("navigator.clipboard.readText()")
+
+
+def paste(command: str) -> subprocess.CompletedProcess[str]:
+    """Run a command in a shell whose `quorate` is this clone."""
+    script = f'quorate() {{ {shlex.quote(sys.executable)} -m quorate.checker "$@"; }}\n{command}'
+    return subprocess.run(["bash", "-c", script], capture_output=True, text=True, check=False)
+
+
+def download(page: Page, selector: str) -> Path:
+    """Click a link, and save its file in the working directory."""
+    with page.expect_download() as started:
+        page.click(selector)
+    started.value.save_as(Path.cwd() / started.value.suggested_filename)
+    return Path(started.value.suggested_filename)
 
 
 def find_accessibility_issues(page: Page) -> list[str]:

@@ -1,190 +1,162 @@
-"""The exported trace viewer in a browser."""
+"""The HTML report of a CI run in a browser. Its commands are copied and run."""
 
-from __future__ import annotations
-
-from dataclasses import replace
+from contextlib import chdir
 from pathlib import Path
-from typing import TYPE_CHECKING
 
 import pytest
 
+from quorate.checker import check
 from quorate.checker.reporting.formats import REPORTS
-from quorate.traces import Reason, Trace, explained, replay, write
-from quorate.traces.explanation.causes import find_causes
-from quorate.traces.export.text import export_tests
-from quorate.traces.export.viewer_data import MAX_DECISIVE
+from quorate.traces.display.model_values import printable
 
-from ..reports.cases import case, holds, result_with_trace
+from ..reports.cases import all_cases, case, holds, hostile, mutant
 from ..tiers import thin
-from ..traces.toys import Faulty, TwoLeaders, find, walk
-from .conftest import NARROW, WIDE, find_accessibility_issues, show
+from .conftest import (
+    FORGETFUL,
+    LAPTOP,
+    PHONE,
+    TABLET,
+    copy,
+    download,
+    expect,
+    find_accessibility_issues,
+    list_hidden,
+    paste,
+    show,
+    windows,
+)
 
-if TYPE_CHECKING:
-    from playwright.sync_api import Page
+CONFIGURATION = """\
+[[check]]
+name = "forgetful"
+model = "raft"
+with = "forgetful.py"
+parameters = { crashes = 1 }
+exactly = true
+
+[[check]]
+name = "mutual exclusion"
+model = "peterson"
+engine = "reference"
+exactly = true
+"""
 
 
 @pytest.fixture(scope="module")
-def violation() -> Trace:
-    return explained(find(TwoLeaders()))
+def reports(tmp_path_factory):
+    """Run `quorate ci` twice in a subfolder. The second run ends at the trace that the first one saves."""
+    root = tmp_path_factory.mktemp("repository")
+    folder = root / "my specs"
+    for created in (root / ".git", folder):
+        created.mkdir()
+    (folder / "forgetful.py").write_text(FORGETFUL)
+    (folder / "quorate.toml").write_text(CONFIGURATION)
+    with chdir(folder):
+        assert paste("quorate ci --keep-going --report html=../first.html").returncode == 1
+        assert paste("quorate ci --report html=../second.html").returncode == 1
+    return root
 
 
 @pytest.fixture
-def shown(page: Page, violation: Trace, tmp_path: Path) -> Page:
-    show(page, tmp_path / "report.html", violation.export("html"), "#step=0")
-    return page
+def root(reports, monkeypatch):
+    monkeypatch.chdir(reports)
+    return reports
 
 
-def is_in_sight(page: Page, selector: str) -> bool:
-    """Return whether the middle of an element is in the window, and nothing else covers it."""
-    return page.locator(selector).first.evaluate(
-        """element => {
-            const box = element.getBoundingClientRect();
-            return element.contains(document.elementFromPoint(box.x + box.width / 2, box.y + box.height / 2));
-        }"""
-    )
+def list_rows(page):
+    return [*zip(*(page.locator(f".case {part}").all_text_contents() for part in (".badge", "h2")), strict=True)]
 
 
-@pytest.mark.parametrize("rows", [0, 30])
-def test_a_page_opens_with_the_violation_and_its_last_step_in_sight(page, tmp_path, rows):
-    trace = replace(walk(Faulty(), 4, 40), kind="invariant", violated="is_calm")
-    report = REPORTS["html"]([case(result_with_trace(trace)), *[case(holds())] * rows])
-    page.set_viewport_size({"width": 1366, "height": 900})
-    show(page, tmp_path / "report.html", report if rows else trace.export("html"))
-    assert page.text_content("#step").startswith(f"Step {trace.length} of {trace.length}")
-    assert [is_in_sight(page, selector) for selector in ("#title", "#step", ".chosen")] == [True] * 3
-    assert not is_in_sight(page, "[data-step='1']")
-    page.wait_for_function("document.querySelector('.heads').hasAttribute('transform')")
-    assert abs(page.locator(".heads").bounding_box()["y"] - page.locator("#stage").bounding_box()["y"]) < 2
-    page.keyboard.press("Home")
-    assert is_in_sight(page, "[data-step='1']")
+@pytest.mark.parametrize("window", [LAPTOP, TABLET, PHONE], ids=["laptop", "tablet", "phone"])
+def test_a_report_opens_with_every_verdict_the_reason_and_the_next_command_in_view(page, root, window):
+    page.set_viewport_size(window)
+    page.goto((root / "first.html").as_uri())
+    assert list_rows(page) == [("VIOLATED", "forgetful"), ("passed", "mutual exclusion")]
+    assert "changed its vote" in page.text_content(".case.red .reason")
+    assert list_hidden(page, "h1", ".red .badge", ".red .reason", ".red code", ".red .copy", ".green .badge") == []
+    assert not page.is_visible("#viewer")
+    assert page.evaluate("document.documentElement.scrollWidth") <= window["width"]
 
 
-def test_the_head_links_to_the_steps_whose_tests_mattered(shown: Page, violation: Trace) -> None:
-    numbers = sorted(find_causes(violation).decisions)[-MAX_DECISIVE:]
-    assert shown.locator("#decisive button").count() == len(numbers) > 0
-    for position, number in enumerate(numbers):
-        shown.locator("#decisive button").nth(position).click()
-        assert shown.locator(".chosen").get_attribute("data-step") == str(number)
+def test_a_trace_opens_from_its_row_and_leads_back(page, root):
+    page.goto((root / "first.html").as_uri())
+    page.click("text=Open the trace")
+    expect(page.locator("#step")).to_have_text("Step 2 of 2: servers[0] crashes")
+    assert list_hidden(page, "#title", "#step", ".chosen", "#source :text('forgetful.py:6')") == []
+    assert page.text_content("#model").startswith("forgetful: raft --with forgetful.py")
+    page.click("#all")
+    expect(page.locator("text=Open the trace")).to_be_focused()
+    page.goto(f"{(root / 'first.html').as_uri()}#step=1")
+    expect(page.locator("#step")).to_contain_text("Step 1 of 2")
 
 
-def test_the_time_of_a_check_stays_on_one_line(page, tmp_path):
-    page.set_viewport_size({"width": NARROW, "height": 800})
-    show(page, tmp_path / "report.html", REPORTS["html"]([case(holds())]))
-    lines = """cell => {
-        const range = new Range();
-        range.selectNodeContents(cell);
-        return new Set([...range.getClientRects()].map(box => box.top)).size;
-    }"""
-    assert page.locator("td").last.evaluate(lines) == 1
+def test_the_command_of_a_violation_reproduces_it(page, root):
+    page.goto((root / "first.html").as_uri())
+    result = paste(copy(page, ".case.red"))
+    assert (result.returncode, "vote_once" in result.stdout) == (1, True)
 
 
-def test_keyboard_steps_through_the_trace(shown: Page, violation: Trace) -> None:
-    said = []
-    for _ in violation.moments:
-        said.append(shown.text_content("#step"))
-        shown.keyboard.press("ArrowRight")
-    assert [text and text.partition(":")[0] for text in said] == [
-        f"Step {number} of {violation.length}" for number in range(violation.length + 1)
-    ]
-    assert shown.is_disabled("#next")
-    shown.keyboard.press("Home")
-    assert shown.text_content("#step") == said[0]
+def test_a_check_that_did_not_run_has_a_row_and_a_command_that_runs_it(page, root):
+    page.goto((root / "second.html").as_uri())
+    assert list_rows(page)[1:] == [("NOT CHECKED", "forgetful"), ("NOT CHECKED", "mutual exclusion")]
+    assert page.text_content("h1") == "quorate: 1 violated, 2 not checked"
+    assert paste(copy(page, ".case:has-text('mutual exclusion')")).returncode == 0
 
 
-def test_changed_fields_are_highlighted(shown: Page, violation: Trace) -> None:
-    for number in range(1, violation.length + 1):
-        shown.keyboard.press("j")
-        before, after = (violation.steps[i]["state"]["processes"] for i in (number - 1, number))
-        fields = [field for who in after for field, value in after[who].items() if value != before[who][field]]
-        marked = shown.locator("tr.changed th").all_text_contents()
-        assert [field for field in marked if field != "in flight"] == fields
+def test_the_replay_commands_work_also_after_the_model_has_moved(page, root):
+    page.goto(f"{(root / 'second.html').as_uri()}#trace=0")
+    page.click("#tab-replay")
+    with chdir("my specs"):
+        trace = Path("my specs", download(page, "#download"))
+    assert "reproduced: vote_once" in paste(copy(page, "#replay")).stdout
+    Path("it's moved.py").write_text(FORGETFUL)
+    assert paste(f"quorate export '{trace}' --with \"it's moved.py\" --output trace.html").returncode == 0
+    page.goto((root / "trace.html").as_uri())
+    page.click("#tab-replay")
+    download(page, "#download")
+    assert "reproduced: vote_once" in paste(copy(page, "#replay")).stdout
 
 
-def test_url_fragment_selects_a_step(page: Page, violation: Trace, tmp_path: Path) -> None:
-    show(page, tmp_path / "report.html", violation.export("html"), "#step=2")
-    assert (page.text_content("#step") or "").startswith("Step 2 of")
-    page.click("[data-step='1']")
-    assert page.url.endswith("#step=1")
-    page.evaluate("location.hash = 'step=3'")
-    assert (page.text_content("#step") or "").startswith("Step 3 of")
-    assert page.locator(".chosen").get_attribute("data-step") == "3"
+def test_an_expected_violation_is_green(page, tmp_path):
+    result = check(mutant("raft-forgets-own-vote"), properties=["vote_once"], engine="reference", exactly=True)
+    show(page, tmp_path / "run.html", REPORTS["html"]([case(result, known="vote_once"), case(holds())]))
+    assert (page.text_content("h1"), page.locator(".red, .yellow").count()) == ("quorate: 2 passed", 0)
+    assert page.text_content(".case .reason").endswith("as expected")
+    page.click("text=Open the trace")
+    expect(page.locator("#verdict.green")).to_contain_text("vote_once, as expected")
+    assert page.text_content("#model").startswith(case(result).name)
 
 
-def test_filter_selects_fields_and_steps(shown: Page, violation: Trace) -> None:
-    shown.keyboard.press("/")
-    shown.keyboard.type("servers[1]")
-    assert shown.locator("th[scope=rowgroup]").all_text_contents() == ["servers[1]"]
-    shown.fill("#filter", "stand(")
-    here, aside = (shown.locator(which).all_text_contents() for which in (".step:not(.aside)", ".step.aside"))
-    assert here
-    assert all("stand(" in said for said in here)
-    assert len(here) + len(aside) == violation.length
+def test_each_violation_links_to_its_trace(page, tmp_path):
+    show(page, tmp_path / "run.html", REPORTS["html"](all_cases()))
+    links = page.locator(".case a")
+    assert links.count() > 1
+    for number in range(links.count()):
+        name = links.nth(number).locator("xpath=ancestor::li//h2").text_content()
+        links.nth(number).click()
+        expect(page.locator("#model")).to_contain_text(name)
+        page.keyboard.press("End")
+        assert f"trace={number}&step=" in page.url
+        page.go_back()
 
 
-def test_steps_outside_the_causal_past_are_dimmed(shown: Page, violation: Trace) -> None:
-    shown.keyboard.press("End")
-    shown.check("#past")
-    graph = violation.causality()
-    past = {violation.length}
-    for number in reversed(range(1, violation.length + 1)):
-        past |= set(graph.predecessors(number)) if number in past else set()
-    there = shown.locator(".step:not(.aside)").evaluate_all("steps => steps.map(step => Number(step.dataset.step))")
-    assert set(there) == past
+def test_a_report_without_a_trace_has_no_viewer(page, tmp_path):
+    show(page, tmp_path / "run.html", REPORTS["html"]([case(holds())]))
+    assert (page.text_content("h1"), page.locator("#viewer").count()) == ("quorate: 1 passed", 0)
 
 
-def test_downloaded_trace_replays(shown: Page, violation: Trace, tmp_path: Path) -> None:
-    with shown.expect_download() as download:
-        shown.click("#download")
-    path = tmp_path / download.value.suggested_filename
-    download.value.save_as(path)
-    assert path.read_text() == write(violation)
-    assert replay(path, violation.system).shows_violation
+@thin(sample=1)
+@windows
+def test_the_summary_is_accessible(page, tmp_path, window):
+    page.set_viewport_size(window)
+    show(page, tmp_path / "run.html", REPORTS["html"](all_cases()))
+    page.evaluate("for (const details of document.querySelectorAll('details')) details.open = true")
+    assert find_accessibility_issues(page) == []
+    assert page.evaluate("document.documentElement.scrollWidth") <= window["width"]
 
 
-def test_print_view_lists_all_steps(shown: Page, violation: Trace) -> None:
-    shown.emulate_media(media="print")
-    shown.evaluate("dispatchEvent(new Event('beforeprint'))")
-    printed = " ".join((shown.text_content("#printed") or "").split())
-    told = export_tests(violation).partition("violated after")[0]
-    assert printed == " ".join(told.split())
-    assert shown.is_visible("#printed")
-    assert not shown.is_visible(".panel")
-
-
-def test_model_text_is_escaped(page: Page, violation: Trace, tmp_path: Path) -> None:
-    hostile = "</script></title><img src=x onerror=alert(1)><script>alert(2)</script>&lt;b>"
-    why = Reason(hostile, hostile, 1, ((hostile, hostile),))
-    trace = replace(violation, violated=hostile, model=hostile, why=(why,))
-    show(page, tmp_path / "report.html", trace.export("html"))
-    assert hostile in (page.text_content("#title") or "")
-    assert hostile in (page.text_content("#model") or "")
-    assert page.locator("img").count() == 0
+def test_case_names_are_escaped(page, tmp_path):
+    cases = hostile()
+    show(page, tmp_path / "run.html", REPORTS["html"](cases))
+    assert page.locator(".case h2").all_text_contents() == [printable(each.name) for each in cases]
     assert page.locator("script").count() == 2
-
-
-@thin(sample=1)
-@pytest.mark.parametrize("width", [WIDE, NARROW])
-@pytest.mark.parametrize("scheme", ["light", "dark"])
-def test_page_is_accessible(shown: Page, width: int, scheme: str) -> None:
-    shown.emulate_media(color_scheme="dark" if scheme == "dark" else "light")
-    shown.set_viewport_size({"width": width, "height": 800})
-    shown.keyboard.press("ArrowRight")
-    assert find_accessibility_issues(shown) == []
-    assert shown.evaluate("document.documentElement.scrollWidth") <= width
-
-
-def test_fault_steps_are_marked(page: Page, tmp_path: Path) -> None:
-    trace = walk(Faulty(), 4, 12)
-    show(page, tmp_path / "report.html", trace.export("html"), f"#step={trace.length}")
-    assert page.text_content("#title") == f"a run of {trace.length} steps"
-    faults = ("crash", "lose", "partition", "heal")
-    assert page.locator(".fault").count() == sum(step["kind"] in faults for step in trace.steps)
-
-
-@thin(sample=1)
-@pytest.mark.parametrize("seed", range(2))
-def test_five_processes_fit_a_window_of_1400_pixels(page, tmp_path, seed):
-    show(page, tmp_path / "five.html", walk(Faulty(servers=5), seed, 40).export("html"))
-    stage, drawing = page.locator("#stage"), page.locator("#stage svg")
-    assert stage.evaluate("stage => stage.scrollWidth <= stage.clientWidth")
-    assert drawing.bounding_box()["width"] >= 0.75 * float(drawing.get_attribute("width"))

@@ -10,6 +10,7 @@ import subprocess
 import sys
 import tomllib
 from pathlib import Path
+from xml.etree import ElementTree
 
 import pytest
 from click.testing import Result
@@ -100,6 +101,16 @@ def test_all_checks_are_in_one_report(quorate: Quorate, folder: Path) -> None:
     assert quorate("ci", "--keep-going", "--report", "jsonl=found").exit_code == 1
     found = [json.loads(line) for line in (folder / "found").read_text().splitlines()]
     assert [(case["name"], case["outcome"]) for case in found] == [("counter", "violated"), ("peterson", "passed")]
+
+
+@pytest.mark.parametrize(("options", "tag"), [((), "error"), (("--only-kept",), "skipped")])
+def test_the_checks_that_did_not_run_are_in_the_report(quorate, folder, options, tag):
+    configure(folder, COUNTER, PETERSON)
+    if not options:
+        assert quorate("check", "counter.py", "-p", "limit=6", "--keep", "traces/counter").exit_code == 1
+    assert quorate("ci", *options, "--report", "junit=found").exit_code == (0 if options else 1)
+    suites = ElementTree.parse(folder / "found").getroot()
+    assert [(suite.get("name"), suite[1][0].tag) for suite in suites][-2:] == [("counter", tag), ("peterson", tag)]
 
 
 @pytest.mark.parametrize(("limit", "status"), [("5", 2), ("6", 1)])

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import json
+import re
 import signal
 import socket
 from collections.abc import Iterator
@@ -75,3 +77,15 @@ def test_busy_port_and_invalid_walk_are_usage_errors(quorate: Quorate) -> None:
     assert mentions(found.stderr, "error[port]", port)
     assert quorate("explore", "die-hard", "--walk", "0.77").exit_code == 2
     assert quorate("explore", "die-hard", "--walk", "0", "--from", "x.json").exit_code == 2
+
+
+def test_the_command_of_a_page_has_the_parameters_of_its_trace(quorate, folder, monkeypatch):
+    commands = []
+
+    def note_command(server):
+        commands.append(json.loads(re.search(r'{"command":.*?}', server.routes[""]({}, bool).content)[0])["command"])
+
+    monkeypatch.setattr(ThreadingHTTPServer, "serve_forever", note_command)
+    assert quorate("explore", "counter.py", "-p", "limit=9", "--walk", "0.0", "--output", "walk.json").exit_code == 0
+    assert quorate("explore", "counter.py", "--from", "walk.json").exit_code == 0
+    assert commands == ["quorate explore counter.py -p limit=9"]

@@ -227,7 +227,9 @@ def test_every_report_shows_a_weakening(quorate, office):
     expect(quorate(*QUICK, *(f"--report={form}=report.{form}" for form in forms)), 1)
     assert [form for form in forms if "changed property prints_once" not in Path(f"report.{form}").read_text()] == []
     assert "[[weakening]]" in Path("report.markdown").read_text()
-    (entry,) = json.loads(Path("report.jsonl").read_text())["properties"]
+    comparison, search = map(json.loads, Path("report.jsonl").read_text().splitlines())
+    assert search["outcome"] == "not checked"
+    (entry,) = comparison["properties"]
     assert (entry["outcome"], entry["file"], entry["line"]) == ("violated", "quorate.toml", 2)
 
 

@@ -30,9 +30,9 @@ def test_search_returns_a_walk_to_the_goal() -> None:
         assert "--exactly --time-limit 1m '--never=self.big == 4'" in found["command"]
 
 
-def test_search_capacity_fits_the_next_step() -> None:
+def test_search_has_the_capacity_of_the_page() -> None:
     desk = ExplorerService(Crowd(), "crowd")
-    assert desk.choose_capacities("", {"room": 0}) == {"room": 4}
+    assert desk.walk("")["sheet"]["model"].endswith(f"room={desk.capacities['room']}")
     assert "receive" in desk.inspect("0.0")["choices"][-1]["said"]
 
 

@@ -5,6 +5,7 @@ from __future__ import annotations
 import pytest
 
 from quorate.checker.workflows.explorer import ExplorerServer
+from quorate.checker.workflows.explorer.server import REFUSAL
 from quorate.traces import read_header
 
 from ..support.explorer import ask, get
@@ -26,7 +27,15 @@ from ..support.explorer import ask, get
 def test_wrong_token_or_host_is_forbidden(server: ExplorerServer, path: str, host: str | None) -> None:
     headers = {} if host is None else {"Host": host}
     response, text = get(server, path.replace("TOKEN", server.token), **headers)
-    assert (response.status, text) == (403, "")
+    assert (response.status, text) == (403, REFUSAL)
+
+
+@pytest.mark.parametrize(
+    ("origin", "status"), [("http://127.0.0.1:PORT", 200), ("http://127.0.0.1:1", 403), ("null", 403)]
+)
+def test_a_request_from_another_origin_is_forbidden(server, origin, status):
+    response, _ = get(server, f"/{server.token}/walk", Origin=origin.replace("PORT", str(server.server_port)))
+    assert response.status == status
 
 
 def test_server_uses_loopback_and_isolation_headers(server: ExplorerServer) -> None:
@@ -44,7 +53,7 @@ def test_walk_and_message_routes_return_steps(server: ExplorerServer) -> None:
     walk = ask(server, "walk", walk="0.0")
     assert walk["walk"] == "0.0"
     assert [step["said"] for step in walk["sheet"]["steps"]][1:] == ["players[0] serve(to=players[1])"]
-    assert walk["drawing"].startswith("<svg")
+    assert walk["drawing"].startswith("<figure><svg")
     further = ask(server, "message", walk="0")["walk"]
     assert ask(server, "walk", walk=further)["sheet"]["steps"][-1]["said"].startswith("players[1] receives Hit()")
     assert ask(server, "walk", walk="")["walk"] == "0"

@@ -198,3 +198,9 @@ def test_layout_removes_avoidable_crossings() -> None:
     chains = [Arrow(0, 1, Box(9, 9)), Arrow(0, 2, Box(9, 9)), Arrow(1, 4, Box(9, 9)), Arrow(2, 3, Box(9, 9))]
     layout = LayeredLayout([Box(20, 20)] * 5, [0, 1, 1, 2, 2], chains)
     assert (layout.items[1].x < layout.items[2].x) == (layout.items[4].x < layout.items[3].x)
+
+
+def test_the_only_field_of_a_process_is_named_unless_the_caption_names_it():
+    graph = graph_of(ToyPaxos)
+    assert graph.merged("proposed").nodes[0]["label"].splitlines()[0] == "proposers[0] False"
+    assert "proposers[0] proposed False" in graph.merged("proposed", "network").nodes[0]["label"].splitlines()

@@ -15,12 +15,14 @@ from jsonschema import Draft202012Validator
 from markdown_it import MarkdownIt
 
 from quorate.checker import Verdict, check
-from quorate.checker.reporting.formats import REPORTS, CaseOutcome, NextStep, ReportCase, annotate
+from quorate.checker.core.results.proof import Proof
+from quorate.checker.reporting.formats import REPORTS, CaseOutcome, NextStep, NotChecked, ReportCase, annotate
 from quorate.checker.reporting.formats.line_hash import hash_line
 from quorate.checker.reporting.formats.markdown import MAX_COMMENT_CHARS, render_markdown
 from quorate.checker.reporting.formats.truncation import elide_middle
 from quorate.checker.reporting.result_json import as_data
 from quorate.models.language import ModelError, Place
+from quorate.models.language.diagnostics import Code, Diagnostic
 
 from ..support.seats import Seats
 from ..traces.toys import Ticks, walk
@@ -311,3 +313,37 @@ def test_the_line_hash_ignores_layout_and_counts_repeats(tmp_path):
     assert (hashes[0], hashes[1], hashes[-1]) == ("5cc069ae373795f4:1", "5cc069ae373795f4:2", None)
     file.write_bytes(f"\t {line}\r\n".encode() * 9)
     assert [hash_line(file, number) for number in range(1, 12)] == hashes
+
+
+@pytest.mark.parametrize("is_intended", [False, True])
+def test_a_check_that_did_not_run_is_in_every_format_and_is_no_pass(is_intended):
+    cases = [ReportCase("second", "quorate check two.py", NotChecked("not checked: why", is_intended), 0.0)]
+    for name, render in {**REPORTS, "annotations": annotate}.items():
+        assert [part for part in ("second", "not checked: why") if part not in render(cases)] == [], name
+    [[_, test]] = parse_junit(cases)
+    assert [child.tag for child in test] == ["skipped" if is_intended else "error"]
+    [run] = json.loads(REPORTS["sarif"](cases))["runs"]
+    assert (run["invocations"], run["results"][0]["level"]) == ([], "note" if is_intended else "error")
+    assert json.loads(REPORTS["jsonl"](cases))["outcome"] == "not checked"
+    assert REPORTS["markdown"](cases).startswith("### quorate: 1 not checked")
+
+
+UNPROVED = replace(Proof.stopped("two.py", {}, ("is_safe",)), interrupted=False)
+
+
+@pytest.mark.parametrize(
+    ("make", "is_successful", "errors"),
+    [
+        (lambda: replace(case(replace(holds(), warnings=(Diagnostic("odd", Code.DOUBT),))), is_strict=True), True, 1),
+        (lambda: case(holds(), known="no_such_thing"), True, 1),
+        (lambda: case(UNPROVED), True, 1),
+        (lambda: case(replace(UNPROVED, interrupted=True)), False, 0),
+        (lambda: case(replace(holds(), interrupted=True)), False, 0),
+        (lambda: case(ModelError("failed", "no")), False, 1),
+    ],
+    ids=["strict", "missing violation", "not proved", "stopped proof", "stopped check", "model error"],
+)
+def test_a_sarif_invocation_is_successful_if_it_ran_to_its_end(make, is_successful, errors):
+    [run] = json.loads(REPORTS["sarif"]([make()]))["runs"]
+    levels = [result["level"] for result in run["results"]]
+    assert (run["invocations"][0]["executionSuccessful"], levels.count("error")) == (is_successful, errors)

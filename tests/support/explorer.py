@@ -17,8 +17,8 @@ from quorate.models.language import Protocol
 @contextmanager
 def serve(protocol: Protocol, model: str) -> Iterator[ExplorerServer]:
     """Run an explorer server in a thread. `model` is the command-line name."""
-    desk = ExplorerService(protocol, model)
-    with ExplorerServer(desk, SearchLauncher(desk, [model]), f"quorate explore {model}") as server:
+    desk, command = ExplorerService(protocol, model), f"quorate explore {model}"
+    with ExplorerServer(desk, SearchLauncher(desk, model.split(), command), command) as server:
         threading.Thread(target=server.serve_forever, args=(0.01,), daemon=True).start()
         yield server
         server.shutdown()

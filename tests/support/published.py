@@ -11,6 +11,7 @@ with pytest.MonkeyPatch.context() as patch:
     PullRaft = import_module("benchmarks.cases.published.pull_raft").PullRaft
     WalKeepers = import_module("benchmarks.cases.published.wal_keepers").WalKeepers
     WalReconfig = import_module("benchmarks.cases.published.wal_reconfig").WalReconfig
+    ZkBroadcast = import_module("benchmarks.cases.published.zk_broadcast").Broadcast
     CommitsOldTerm = import_module("benchmarks.cases.planted.wal_keepers").CommitsOldTerm
     CountsOldVotes = import_module("benchmarks.cases.planted.etcd_raft").CountsOldVotes
     CatchesUpByLength = import_module("benchmarks.cases.planted.wal_reconfig").CatchesUpByLength

@@ -102,7 +102,7 @@ def test_the_text_names_the_culprit(name, line):
 
 def test_the_page_has_the_expected_sentence_and_the_bounds():
     data = build_viewer_data(trace_of("summed"))
-    assert (data["violated"][1], data["model"].split()[-1]) == ("  expected: At most one worker runs.", "workers=3")
+    assert (data["why"][0], data["model"].split()[-1]) == (("expected", "At most one worker runs."), "workers=3")
 
 
 LONG = [EncodedRecord({"term": term, "command": "a long command"}, "Entry") for term in range(3)]

@@ -33,7 +33,7 @@ def test_text_and_html_show_changed_values(violation: Trace) -> None:
         *(f"{LEADERS}  0", f"{LEADERS}  0 -> 1", f"{LEADERS}  1 -> 2"),
     ]
     assert watched.export("html").count("\\u003c") == violation.export("html").count("\\u003c")
-    assert '"watched":{' in watched.export("html")
+    assert '["watched",' in watched.export("html")
     assert write(watched) == write(violation)
 
 

@@ -17,7 +17,7 @@ from .text import export_tests, export_text
 
 def export_html(trace: TraceData) -> str:
     """Export a self-contained page with the diagram and each step's state changes."""
-    from . import page  # slow to import
+    from .page import page  # slow to import
 
     return page.export_html(trace)
 

@@ -118,7 +118,7 @@ def format_headline(trace: TraceData, number: int, *, has_phase: bool = True) ->
 
 def format_trace_title(trace: TraceData) -> str:
     """Summarise a trace: `raft: violated after 10 steps: leader_completeness`."""
-    return f"{trace.name}: {next(format_violation_lines(trace), f'a run of {trace.length} steps')}"
+    return f"{trace.name}: {next(format_violation_lines(trace), f'a run of {pluralise(trace.length, "step")}')}"
 
 
 def format_first_state(trace: TraceData) -> Iterator[str]:
@@ -152,7 +152,7 @@ def annotate_steps(
             *format_circumstances(step),
             *describe_calls(trace.intervals, step["number"]),
             *_format_changes(trace, before, step, lost if step["kind"] != "lose" or step["sent"] else [], budgets),
-            *(_format_sends(step) if sends else ()),
+            *(format_sends(step) if sends else ()),
             *trace.abstract_steps.get(step["number"], ()),
         ]
         yield step, [*notes, *_format_watched(trace, step["number"])]
@@ -208,7 +208,8 @@ def _format_path(change: FieldChange, step: dict[str, Any]) -> str:
     return change.path.removeprefix(f"{change.owner}.") if own else change.path
 
 
-def _format_sends(step: dict[str, Any]) -> Iterator[str]:
+def format_sends(step: dict[str, Any]) -> Iterator[str]:
+    """Yield a line for each message that a step sends, with all its receivers."""
     sent: dict[str, list[str]] = {}
     for message in step["sent"]:
         is_of_many = step["process"] is None and step["kind"] == "action"  # time passes on all real nodes

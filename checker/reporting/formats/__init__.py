@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Sequence
 
-from .case import CaseOutcome, CaseResult, NextStep, ReportCase
+from .case import CaseOutcome, CaseResult, NextStep, NotChecked, ReportCase
 from .github import annotate, github
 from .gitlab import gitlab
 from .html import html

@@ -15,12 +15,11 @@ from ....models.language.errors import place_of
 from ....models.language.hints import own_attributes
 from ....models.language.origins import PACKAGE_ROOT, Origin, origin_of_file
 from ....traces import Trace
+from ....traces.export.page.step_sources import find_step_method
 from ....traces.replaying.verify import retake
 from ...core.source_files import is_model_file
-from ...semantics import Kind, Outcome, State, Step, StepFailed, System
+from ...semantics import Outcome, State, Step, StepFailed, System
 from ...semantics.facts import set_facts
-
-_RUN_A_METHOD = frozenset((Kind.INITIAL, Kind.ACTION, Kind.RECEIVE, Kind.DUPLICATE, Kind.CRASH))
 
 
 def locate_violation(trace: Trace) -> Place | None:
@@ -36,7 +35,7 @@ def locate_violation(trace: Trace) -> Place | None:
 
 def locate_step(system: System, step: Step) -> Place | None:
     """Return the location of the method that a step runs, or None for a fault that runs no model code."""
-    method = _method(system, step)
+    method = find_step_method(system, step)
     line = method and _definition_line(method)
     return replace(line, file=repository_path(line.file)) if line else None
 
@@ -79,7 +78,7 @@ class _BlameSearch:
     def place(self) -> Place | None:
         taken = range(1 if self._trace.from_anywhere else 0, len(self._trace.moments))
         numbers = taken[::-1]
-        methods = [_method(self._trace.system, self._trace.moments[number].step) for number in numbers]
+        methods = [find_step_method(self._trace.system, self._trace.moments[number].step) for number in numbers]
         # The steps after such a crash only show what it lost.
         for number in numbers:
             if (cut := self._interrupted_at(number)) and _is_user_file(cut.file):
@@ -126,18 +125,6 @@ class _BlameSearch:
 
     def _before(self, number: int) -> State | None:
         return self._trace.moments[number - 1].state if number else None
-
-
-def _method(system: System, step: Step) -> FunctionType | None:
-    """Return the model method that a step runs, if any."""
-    if step.kind not in _RUN_A_METHOD:
-        return None
-    if step.process is None:
-        method = getattr(type(system.protocol), step.name, None)
-    else:
-        shape = system.shape.shapes[step.process.cluster]
-        method = getattr(shape.cls, shape.restart or "" if step.kind is Kind.CRASH else step.name, None)
-    return method if isinstance(method, FunctionType) else None
 
 
 def _overrides(cls: type) -> Iterator[tuple[FunctionType, FunctionType]]:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from enum import Enum
@@ -18,7 +19,19 @@ from ..proof_text import PROOF_STATUSES, describe_scope
 from ..verdicts import STATUSES, has_begun, is_unfinished, replay_status
 from .review import ChangeReview
 
-CaseResult = Result | Proof | Replayed | ChangeReview | ModelError
+
+@dataclass(frozen=True)
+class NotChecked:
+    """The result of a configured check that did not run. If it `is_intended`, an option left it out."""
+
+    message: str
+    is_intended: bool = False
+
+    def __str__(self) -> str:
+        return self.message
+
+
+CaseResult = Result | Proof | Replayed | ChangeReview | NotChecked | ModelError
 """The result of a check, proof, replay or comparison, or the error that prevented it. A stale trace is an error."""
 
 
@@ -29,6 +42,7 @@ class CaseOutcome(Enum):
     VIOLATED = "violated"
     INCONCLUSIVE = "inconclusive"
     ERROR = "mistake"
+    NOT_CHECKED = "not checked"
 
     @property
     def label(self) -> str:
@@ -56,7 +70,16 @@ _CASE_STATUSES = {
     CaseOutcome.VIOLATED: ExitStatus.VIOLATED,
     CaseOutcome.INCONCLUSIVE: ExitStatus.INCONCLUSIVE,
     CaseOutcome.ERROR: ExitStatus.ERROR,
+    CaseOutcome.NOT_CHECKED: ExitStatus.INCONCLUSIVE,
 }
+
+WORST_FIRST = (
+    CaseOutcome.VIOLATED,
+    CaseOutcome.ERROR,
+    CaseOutcome.INCONCLUSIVE,
+    CaseOutcome.NOT_CHECKED,
+    CaseOutcome.PASSED,
+)
 
 
 class NextStep(NamedTuple):
@@ -93,6 +116,8 @@ class ReportCase:
     """The next step, if there is a better one than `command`."""
     place: Place | None = None
     """The line for a finding that has none in the repository: that of its check in the configuration."""
+    variables: str = ""
+    """The assignments that a command needs to import the model, such as `PYTHONPATH=specs `."""
 
     @property
     def label(self) -> str:
@@ -109,7 +134,13 @@ class ReportCase:
     @property
     def next_step(self) -> NextStep:
         """The command to run if the case has not passed."""
-        return self.remedy or NextStep("to reproduce", self.command)
+        purpose = "to run it" if isinstance(self.found, NotChecked) else "to reproduce"
+        return self.remedy or NextStep(purpose, self.command)
+
+    @property
+    def is_left_out(self) -> bool:
+        """Whether it did not run because the user asked for that, so that the job may still pass."""
+        return isinstance(self.found, NotChecked) and self.found.is_intended
 
     @property
     def passes_unfinished(self) -> bool:
@@ -131,7 +162,7 @@ class ReportCase:
     @property
     def warnings(self) -> tuple[Diagnostic, ...]:
         """The warnings of a check, proof or replay."""
-        return () if isinstance(self.found, ModelError | ChangeReview) else self.found.warnings
+        return self.found.warnings if isinstance(self.found, Result | Proof | Replayed) else ()
 
     @property
     def other_warnings(self) -> list[Diagnostic]:
@@ -142,7 +173,7 @@ class ReportCase:
     def accept(self, acceptances: Sequence[Acceptance]) -> ReportCase:
         """Return the case with some warnings accepted. Only a check or proof that holds can have a needless one."""
         found = self.found
-        if isinstance(found, ModelError | ChangeReview) or not acceptances:
+        if not (isinstance(found, Result | Proof | Replayed) and acceptances):
             return self
         return replace(self, found=found.accept(*map(str, acceptances)))
 
@@ -188,10 +219,18 @@ class ReportCase:
         return CaseOutcome.ERROR if is_missing else outcome
 
 
+def count_outcomes(cases: Sequence[ReportCase]) -> str:
+    """Return the title of a report: `quorate: 1 violated, 2 passed`."""
+    counts = Counter(case.label for case in sorted(cases, key=lambda case: WORST_FIRST.index(case.outcome)))
+    return f"quorate: {', '.join(f'{count} {label}' for label, count in counts.items()) or 'nothing was checked'}"
+
+
 def _outcome(found: CaseResult) -> CaseOutcome:
     match found:
         case ModelError():
             return CaseOutcome.ERROR
+        case NotChecked():
+            return CaseOutcome.NOT_CHECKED
         case Replayed():
             return CaseOutcome.with_status(replay_status(found))
         case ChangeReview():

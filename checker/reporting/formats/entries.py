@@ -19,7 +19,7 @@ from ...core import ModelFailed, Result, Verdict, Violation
 from ...core.results.proof import Proof, ProofOutcome
 from ..proof_text import describe_scope, reason
 from .attribution import locate_violation, repository_path
-from .case import CaseOutcome, ReportCase
+from .case import CaseOutcome, NotChecked, ReportCase
 from .review import ChangeReview
 
 
@@ -76,6 +76,8 @@ def report_entries(case: ReportCase) -> tuple[ReportEntry, ...]:
     match case.found:
         case ModelError() as error:
             return (_error_entry(error),)
+        case NotChecked() as skipped:
+            return (ReportEntry("check", CaseOutcome.NOT_CHECKED, printable(str(skipped))),)
         case Result() as result:
             entries = tuple(_result_entries(result))
             if result.interrupted:

@@ -29,15 +29,20 @@ def github(cases: Sequence[ReportCase]) -> str:
 
 
 def annotate(cases: Sequence[ReportCase]) -> str:
-    """Return workflow commands: an error for each failure, and a warning for each inconclusive case and each warning.
+    """Return workflow commands: an error for each failure, and a warning for each undecided case and each warning.
 
-    An accepted warning is a notice.
+    An accepted warning is a notice, and so is a check that the user left out.
     """
     failures = [(case, entry) for case in cases for entry in report_entries(case) if entry.failed]
     errors = [_command("error", case, entry.place, _failure(case, entry)) for case, entry in failures]
-    inconclusive = [case for case in cases if case.outcome is CaseOutcome.INCONCLUSIVE]
-    warnings = [_command("warning", case, None, _inconclusive(case)) for case in inconclusive]
-    notices = []
+    warnings, notices = [], []
+    for case in cases:
+        if case.is_left_out:
+            notices.append(_command("notice", case, None, [str(case.found)]))
+        elif case.outcome is CaseOutcome.NOT_CHECKED:
+            warnings.append(_command("warning", case, None, [str(case.found)]))
+        elif case.outcome is CaseOutcome.INCONCLUSIVE:
+            warnings.append(_command("warning", case, None, _inconclusive(case)))
     for case in cases:
         for warning in case.other_warnings:
             if warning.is_accepted:

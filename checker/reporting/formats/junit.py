@@ -17,14 +17,13 @@ from .truncation import elide_middle, truncate
 _MAX_TRACE_CHARS = 100_000
 """Size limit per counterexample. CI servers reject files of many megabytes."""
 
-_TAGS = {CaseOutcome.VIOLATED: "failure", CaseOutcome.INCONCLUSIVE: "error", CaseOutcome.ERROR: "error"}
-
 
 def junit(cases: Sequence[ReportCase]) -> str:
     """Render one test suite per case and one test per property.
 
-    Violations are failures. Inconclusive results are errors, because a skipped test would pass. Properties left
-    inconclusive by a violation are omitted so that they do not bury it.
+    Violations are failures. Inconclusive results and the checks that a run did not reach are errors, because a skipped
+    test would pass. Only a check that the user left out is skipped. Properties left inconclusive by a violation are
+    omitted so that they do not bury it.
     """
     root = ElementTree.Element("testsuites", name="quorate")
     for case in cases:
@@ -37,23 +36,36 @@ def junit(cases: Sequence[ReportCase]) -> str:
 
 def _suite(case: ReportCase) -> ElementTree.Element:
     entries = decided_entries(case)
-    tags = [_TAGS.get(entry.outcome) for entry in entries]
-    counts = {"tests": len(entries), "failures": tags.count("failure"), "errors": tags.count("error"), "skipped": 0}
+    tags = [_choose_tag(case, entry) for entry in entries]
+    counts = {
+        "tests": len(entries),
+        "failures": tags.count("failure"),
+        "errors": tags.count("error"),
+        "skipped": tags.count("skipped"),
+    }
     name = printable(case.name)
     suite = ElementTree.Element("testsuite", {"name": name, "time": _time(case.seconds)})
     suite.attrib |= {key: str(count) for key, count in counts.items()}
     properties = ElementTree.SubElement(suite, "properties")
     for key, value in _suite_properties(case).items():
         ElementTree.SubElement(properties, "property", name=printable(key), value=printable(str(value)))
-    for entry in entries:
+    for entry, tag in zip(entries, tags, strict=True):
         # CI servers treat the text before the last dot as a package name.
         test = ElementTree.SubElement(suite, "testcase", name=entry.name, classname=name.replace(".", "_"))
-        if entry.outcome in _TAGS:
-            element = ElementTree.SubElement(
-                test, _TAGS[entry.outcome], type=entry.outcome.value, message=entry.message
-            )
+        if tag == "skipped":
+            ElementTree.SubElement(test, tag, message=entry.message)
+        elif tag:
+            element = ElementTree.SubElement(test, tag, type=entry.outcome.value, message=entry.message)
             element.text = "\n".join(elide_middle(_details(case, entry), _MAX_TRACE_CHARS))
     return suite
+
+
+def _choose_tag(case: ReportCase, entry: ReportEntry) -> str | None:
+    if entry.outcome is CaseOutcome.PASSED:
+        return None
+    if entry.outcome is CaseOutcome.VIOLATED:
+        return "failure"
+    return "skipped" if case.is_left_out else "error"
 
 
 def _suite_properties(case: ReportCase) -> dict[str, object]:

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import re
-from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
 from itertools import groupby
 
@@ -16,7 +15,7 @@ from ...core import Result
 from ...core.results.proof import Proof, ProofOutcome
 from ...core.results.search_result import Verdict
 from ..brief import format_coverage
-from .case import CaseOutcome, ReportCase
+from .case import WORST_FIRST, CaseOutcome, ReportCase, count_outcomes
 from .entries import ReportEntry, report_entries
 from .review import ChangeReview
 from .truncation import MAX_LINE_LENGTH, elide_middle, truncate
@@ -32,14 +31,6 @@ _MAX_DIAGRAM_CHARS = 50_000
 
 _MAX_LABEL_CHARS = 200
 
-_STYLES = {
-    CaseOutcome.VIOLATED: "**{}**",
-    CaseOutcome.ERROR: "**{}**",
-    CaseOutcome.INCONCLUSIVE: "{}",
-    CaseOutcome.PASSED: "{}",
-}
-"""The markup of the label of each outcome, from worst to best."""
-
 
 def markdown(cases: Sequence[ReportCase]) -> str:
     """Render a table of verdicts and a section for each failure, sized for a comment."""
@@ -49,7 +40,7 @@ def markdown(cases: Sequence[ReportCase]) -> str:
 def render_markdown(cases: Sequence[ReportCase], limit: int) -> str:
     """Render at most `limit` characters, shortening or omitting failure sections as needed."""
     results = [(case, report_entries(case)) for case in cases]
-    head = "\n".join([_title(cases), "", *_table(results, limit // 5), *_warnings(cases, limit // 20)])
+    head = "\n".join([f"### {count_outcomes(cases)}", "", *_table(results, limit // 5), *_warnings(cases, limit // 20)])
     failures = [(case, entry) for case, entries in results for entry in entries if entry.failed]
     shown = failures[: (limit - len(head)) // _MIN_SECTION_CHARS]
     budget = (limit - len(head) - _MAX_LABEL_CHARS) // max(1, len(shown))
@@ -75,21 +66,17 @@ def _list_coverage(cases: Sequence[ReportCase]) -> Iterator[str]:
             yield f"{title}\n\n{_code_block(table.splitlines(), _MIN_SECTION_CHARS)}"
 
 
-def _title(cases: Sequence[ReportCase]) -> str:
-    counts = Counter(case.label for case in sorted(cases, key=lambda case: list(_STYLES).index(case.outcome)))
-    return f"### quorate: {', '.join(f'{count} {label}' for label, count in counts.items()) or 'nothing was checked'}"
-
-
 def _table(results: Sequence[tuple[ReportCase, Sequence[ReportEntry]]], limit: int) -> list[str]:
-    worst_first = sorted(results, key=lambda pair: list(_STYLES).index(pair[0].outcome))
+    worst_first = sorted(results, key=lambda pair: WORST_FIRST.index(pair[0].outcome))
     rows = [_row(case, entries) for case, entries in worst_first]
     head = ["| verdict | check | result | bounds | time |", "|---|---|---|---|---|"]
     return [*head, *elide_middle(rows, limit, "| … | {} more | | | |")] if rows else []
 
 
 def _row(case: ReportCase, entries: Sequence[ReportEntry]) -> str:
+    is_failure = case.outcome in (CaseOutcome.VIOLATED, CaseOutcome.ERROR)
     cells = [
-        _STYLES[case.outcome].format(case.heading),
+        f"**{case.heading}**" if is_failure else case.heading,
         inline_code(truncate(case.name, 60)),
         _summarise(case, entries) + _format_next_step(case),
         inline_code(truncate(case.bounds, _MAX_LABEL_CHARS if isinstance(case.found, Proof) else 80)),
@@ -98,9 +85,9 @@ def _row(case: ReportCase, entries: Sequence[ReportEntry]) -> str:
 
 
 def _format_next_step(case: ReportCase) -> str:
-    """Return the next step of an inconclusive case, for its row. A failure has it in its section."""
+    """Return the next step of an undecided case, for its row. A failure has it in its section."""
     purpose, command = case.next_step
-    if case.outcome is not CaseOutcome.INCONCLUSIVE or len(command) > MAX_LINE_LENGTH:
+    if case.outcome not in (CaseOutcome.INCONCLUSIVE, CaseOutcome.NOT_CHECKED) or len(command) > MAX_LINE_LENGTH:
         return ""
     return f"<br>{purpose}: {inline_code(command)}"
 
@@ -111,7 +98,7 @@ def _summarise(case: ReportCase, entries: Sequence[ReportEntry]) -> str:
         return escape_markdown(truncate(case.found.reason, _MAX_LABEL_CHARS))
     if len(entries) == 1 or (isinstance(case.found, Proof) and case.found.outcome is not ProofOutcome.PROVED):
         return escape_markdown(truncate(entries[0].message, _MAX_LABEL_CHARS))
-    worst_first = sorted(entries, key=lambda entry: list(_STYLES).index(entry.outcome))
+    worst_first = sorted(entries, key=lambda entry: WORST_FIRST.index(entry.outcome))
     groups = groupby(worst_first, key=lambda entry: entry.label)
     assumptions = case.found.assumptions if isinstance(case.found, Result | Proof) else ()
     assumed = (f"assuming {inline_code(truncate(name, 40))}" for name in assumptions)

@@ -25,10 +25,16 @@ _RUNNING_FILES = ("quorate.toml", "pyproject.toml", ".gitlab-ci.yml", ".github/w
 
 def as_seen_from_root(case: ReportCase) -> ReportCase:
     """Return a case with a `place` in the repository if there is any, and a next step that runs from its root."""
-    step, folder = case.next_step, os.path.relpath(Path.cwd(), find_root())
-    if folder != os.curdir:
-        step = step._replace(command=f"(cd {shlex.quote(os.path.join(os.curdir, folder))} && {step.command})")
+    step = case.next_step._replace(command=run_from_root(case.next_step.command))
     return replace(case, remedy=step, place=_find_default_place(case))
+
+
+def run_from_root(command: str) -> str:
+    """Return a command for the working directory as one for the root of the repository."""
+    folder = os.path.relpath(Path.cwd(), find_root())
+    if folder == os.curdir:
+        return command
+    return f"(cd {shlex.quote(os.path.join(os.curdir, folder))} && {command})"
 
 
 def locate_finding(place: Place | None, default: Place | None) -> Place | None:

@@ -10,16 +10,18 @@ from pathlib import PurePosixPath
 from typing import Any
 from urllib.parse import quote
 
-from ....models.language import Place
+from ....models.language import ModelError, Place
 from ....models.language.diagnostics import Code, Diagnostic
 from ....models.language.temporal import temporal_docstrings
 from ....traces import Trace
 from ....traces.display.changes import diff_states
 from ....traces.display.encoded_values import format_encoded, format_encoded_step
 from ....traces.display.model_values import printable
+from ...core import Result, Verdict
+from ...core.results.proof import Proof
 from ...semantics.properties import properties
 from .attribution import find_root, locate_protocol, locate_step
-from .case import CaseOutcome, ReportCase
+from .case import CaseOutcome, NotChecked, ReportCase
 from .entries import ReportEntry, decided_entries, fingerprint, locate_warning
 from .line_hash import hash_line
 from .repository import locate_finding
@@ -33,20 +35,44 @@ _MAX_STEPS = 1_000
 def sarif(cases: Sequence[ReportCase]) -> str:
     """Render one result per violation, error or open run, with its trace as a code flow, and one per warning.
 
-    An inconclusive case becomes a notification on an unsuccessful invocation.
+    An invocation is successful if its analysis ran to the end, whatever it found. So a finished case that has not
+    passed always has a result, and an unfinished one has notifications. A check that did not run has a result but no
+    invocation: a server may refuse a file with an unsuccessful one, and with it the violation that ended the run.
     """
     results = [(case, decided_entries(case)) for case in cases]
-    failures = [(case, entry) for case, entries in results for entry in entries if entry.failed]
+    failures = [(case, entry) for case, entries in results for entry in _select_findings(case, entries)]
     rules = {_rule(entry): _describe_rule(entry) for _, entry in failures}
     warned = [(case, warning) for case in cases for warning in case.other_warnings]
     rules |= {f"warning/{warning.code}": _describe_code(warning.code) for _, warning in warned}
     run = {
         "tool": {"driver": {"name": "quorate", "rules": list(rules.values())}},
         "originalUriBaseIds": {"SRCROOT": {"description": {"text": "The root of the repository."}}},
-        "invocations": [_invocation(case, entries) for case, entries in results],
+        "invocations": [
+            _invocation(case, entries) for case, entries in results if not isinstance(case.found, NotChecked)
+        ],
         "results": [*starmap(_result, failures), *starmap(_warning_result, warned)],
     }
     return json.dumps({"$schema": SCHEMA, "version": "2.1.0", "runs": [run]}, indent=2) + "\n"
+
+
+def _has_finished(case: ReportCase) -> bool:
+    """Return whether an analysis ran to its end, and no error, limit or interrupt stopped it without a verdict."""
+    if case.lenient_outcome in (CaseOutcome.PASSED, CaseOutcome.VIOLATED):
+        return True
+    match case.found:
+        case Result() as result:
+            is_complete = result.verdict is not Verdict.INCONCLUSIVE or result.exhaustive or bool(result.open_runs)
+            return is_complete and not result.interrupted
+        case Proof() as proof:
+            return not proof.interrupted
+    return not isinstance(case.found, ModelError)
+
+
+def _select_findings(case: ReportCase, entries: Sequence[ReportEntry]) -> list[ReportEntry]:
+    failed = [entry for entry in entries if entry.failed]
+    if failed or case.outcome is CaseOutcome.PASSED or not _has_finished(case):
+        return failed
+    return [entry for entry in entries if entry.outcome is not CaseOutcome.PASSED] or list(entries[:1])
 
 
 def _message(text: str) -> dict[str, str]:
@@ -57,6 +83,8 @@ def _message(text: str) -> dict[str, str]:
 
 
 def _rule(entry: ReportEntry) -> str:
+    if entry.outcome is CaseOutcome.NOT_CHECKED:
+        return "not-checked"
     return f"{'mistake' if entry.outcome is CaseOutcome.ERROR else 'property'}/{entry.name}"
 
 
@@ -65,8 +93,9 @@ def _describe_rule(entry: ReportEntry) -> dict[str, Any]:
     docstrings = {p.name: p.documentation for p in properties(entry.trace.system.shape)} if entry.trace else {}
     if entry.trace:
         docstrings |= temporal_docstrings(type(entry.trace.system.protocol))
-    meaning = _message(docstrings.get(entry.name) or entry.name)
-    described = {"shortDescription": _message(entry.name), "fullDescription": meaning, "help": meaning}
+    title = entry.label if entry.outcome is CaseOutcome.NOT_CHECKED else entry.name
+    meaning = _message(docstrings.get(entry.name) or title)
+    described = {"shortDescription": _message(title), "fullDescription": meaning, "help": meaning}
     return {"id": _rule(entry), "name": entry.name, **described}
 
 
@@ -92,7 +121,7 @@ def _invocation(case: ReportCase, entries: Sequence[ReportEntry]) -> dict[str, A
     inconclusive = [entry for entry in entries if entry.outcome is CaseOutcome.INCONCLUSIVE]
     return {
         "commandLine": case.command,
-        "executionSuccessful": case.outcome in (CaseOutcome.PASSED, CaseOutcome.VIOLATED),
+        "executionSuccessful": _has_finished(case),
         "toolExecutionNotifications": [
             {"level": "warning", "message": _message(entry.message)} for entry in inconclusive
         ],
@@ -105,7 +134,7 @@ def _result(case: ReportCase, entry: ReportEntry) -> dict[str, Any]:
     because = f"because {entry.explanation}\n" if entry.explanation else ""
     return {
         "ruleId": _rule(entry),
-        "level": "error",
+        "level": "note" if case.is_left_out else "error",
         "message": _message(f"{entry.message}\n{because}{case.next_step}"),
         "locations": [{"physicalLocation": _physical(place)}],
         "partialFingerprints": {"counterexample/v1": fingerprint(case, entry), **_fingerprint_line(place)},

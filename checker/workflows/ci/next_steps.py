@@ -37,7 +37,9 @@ def with_next_step(case: ReportCase, entry: ConfiguredCheck) -> ReportCase:
     variables = _format_import_path(entry)
     if remedy:
         remedy = remedy._replace(command=variables + remedy.command)
-    return replace(case, command=variables + case.command, remedy=remedy, place=entry.places["name"])
+    return replace(
+        case, command=variables + case.command, remedy=remedy, place=entry.places["name"], variables=variables
+    )
 
 
 def advise_on_orphan(trace: Path, owners: Sequence[ConfiguredCheck], entries: Sequence[ConfiguredCheck]) -> NextStep:

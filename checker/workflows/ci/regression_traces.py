@@ -139,6 +139,8 @@ def _replay_file(
         return None
     except ModelError as error:
         return error
+    if replayed.trace:
+        replayed = replace(replayed, trace=replace(replayed.trace, model=str(entry.asked)))
     if replayed.is_gone and (warning := note_stop(file.path, checks, entry.configured, replayed)):
         return replace(replayed, warnings=(*replayed.warnings, Diagnostic(warning, Code.EARLY_STOP, file.path.name)))
     return replayed

@@ -5,81 +5,95 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from ....traces.export.canvas import Element, add
-from ....traces.export.page import build_viewer, render_document
-from ....traces.export.page.document import embed_json, read_asset
-from ....traces.export.picture.diagram import read_diagram_css
+from ....traces.export.page.document import build_command, embed_json, read_asset, render_document
+from ....traces.export.page.layout import VIEWER_SCRIPTS, Tab, build_viewer, read_viewer_css
 
 _NAVIGATION = (
-    ("back", "Back", "b"),
+    ("back", "Undo", "b"),
     ("random", "Random step", "r"),
     ("message", "Next message", "m"),
     ("again", "Restart", ""),
 )
 """Id, caption and keyboard shortcut of each navigation button."""
 
-_LISTS = (("starts", "Other initial states"), ("refusals", "Disabled steps"), ("verdicts", "Properties"))
-
 _FORMATS = (("json", "Save as a trace"), ("svg", "as SVG"), ("html", "as HTML"))
 
 
 def render_explorer_page(command: str, properties: Sequence[str], has_messages: bool) -> str:
     """Render the page. `command` is the command line that started the explorer."""
+    tabs = [
+        Tab("enabled", "Enabled steps", _build_enabled_steps()),
+        Tab("disabled", "Disabled steps", [add(None, "ul", id="refusals", class_="entries")]),
+        Tab(
+            "properties",
+            "Properties",
+            [add(None, "p", id="verdicts-about"), add(None, "ul", id="verdicts", class_="entries")],
+        ),
+        Tab("search", "Search", _build_search(properties)),
+    ]
     main = add(None, "main")
-    main.extend(build_viewer([]))
-    header, state = main.find("header/div"), main.find(".//div[@class='state']")
-    assert header is not None
-    assert state is not None
-    header[:] = _build_downloads()
-    state[1:1] = [*_build_detail_lists(), _build_search_forms(properties), _build_step_list(has_messages)]
-    parts = [main, embed_json("explorer", {"command": command})]
+    main.append(build_viewer(tabs, [Tab("share", "Share", _build_sharing())], controls=[_build_buttons(has_messages)]))
+    main.append(_build_problem())
     return render_document(
         command,
-        parts,
-        ["viewer.js", "explore.js"],
-        read_diagram_css() + read_asset("explore.css"),
+        [main, embed_json("explorer", {"command": command})],
+        [*VIEWER_SCRIPTS, "requests.js", "walk.js", "search.js", "moves.js"],
+        read_viewer_css() + read_asset("explore.css"),
         "connect-src 'self'",
     )
 
 
-def _build_downloads() -> list[Element]:
-    links = [add(None, "a", caption, class_="keep", data_format=form, download="") for form, caption in _FORMATS]
-    return [*links, add(None, "code", id="command")]
-
-
-def _build_step_list(has_messages: bool) -> Element:
-    section = add(None, "section", aria_labelledby="further")
-    add(section, "h3", "Enabled steps", id="further", tabindex=-1)
-    buttons = add(section, "div", class_="buttons")
+def _build_buttons(has_messages: bool) -> Element:
+    row = add(None, "div", id="walking", class_="row")
     for name, caption, key in _NAVIGATION:
         if has_messages or name != "message":
-            add(buttons, "button", caption, id=name, type="button", **({"aria_keyshortcuts": key} if key else {}))
-    add(section, "p", id="said", role="status")
-    add(section, "p", id="remarks")
-    add(section, "ol", id="choices")
-    return section
+            add(row, "button", caption, id=name, type="button", **({"aria_keyshortcuts": key} if key else {}))
+    return row
 
 
-def _build_detail_lists() -> list[Element]:
-    lists = []
-    for name, caption in _LISTS:
-        lists.append(add(None, "details"))
-        add(add(lists[-1], "summary", f"{caption}: "), "span", id=f"{name}-about")
-        add(lists[-1], "ul", id=name)
-    return lists
+def _build_enabled_steps() -> list[Element]:
+    starts = add(None, "details", id="other-starts", hidden="")
+    add(starts, "summary", "Other initial states")
+    add(starts, "ol", id="starts", class_="moves")
+    return [add(None, "p", id="remarks"), add(None, "ol", id="choices", class_="moves"), starts]
 
 
-def _build_search_forms(properties: Sequence[str]) -> Element:
-    section = add(None, "details")
-    add(section, "summary", "Search from here")
-    form = add(section, "form", id="violation")
-    select = add(add(form, "label", "The nearest violation of "), "select", name="property")
+def _build_search(properties: Sequence[str]) -> list[Element]:
+    select = add(None, "select", name="property")
     add(select, "option", "any property", value="")
     for name in properties:
         add(select, "option", name, value=name)
+    expression = add(None, "input", type="text", name="state", required="", spellcheck="false")
+    outcome = add(None, "div", id="outcome")
+    add(outcome, "pre", id="found", role="status")
+    rerun = build_command(id="rerun")
+    rerun.set("hidden", "")
+    return [
+        _build_form("violation", "The nearest violation of", select),
+        _build_form("reach", "The nearest state in which", expression),
+        outcome,
+        rerun,
+    ]
+
+
+def _build_form(name: str, caption: str, field: Element) -> Element:
+    form = add(None, "form", id=name)
+    label = add(form, "label")
+    add(label, "span", caption)
+    label.append(field)
     add(form, "button", "Search")
-    form = add(section, "form", id="reach")
-    add(add(form, "label", "The nearest state in which "), "input", name="state", required="", spellcheck="false")
-    add(form, "button", "Search")
-    add(section, "button", "Stop", id="stop", type="button", hidden="")
-    add(section, "pre", id="found", role="status")
-    return section
+    return form
+
+
+def _build_sharing() -> list[Element]:
+    links = [add(None, "a", caption, class_="keep button", data_format=form, download="") for form, caption in _FORMATS]
+    return [add(None, "p", "To open this walk on another machine:"), build_command(id="command"), *links]
+
+
+def _build_problem() -> Element:
+    banner = add(None, "div", id="problem", role="alert", hidden="")
+    add(banner, "pre", id="said")
+    add(banner, "button", "Restart the walk", id="start-over", type="button")
+    add(banner, "button", "Dismiss", id="dismiss", type="button")
+    banner.append(build_command(id="resume"))
+    return banner

@@ -10,7 +10,6 @@ from tempfile import TemporaryDirectory
 from typing import Any
 
 from ....models.language.never import NEVER_PREFIX
-from ....traces import read_header
 from ....traces.display.model_values import format_bounds
 from ...runtime.supervisor import SpawnedWorker, describe_exit
 from .service import ExplorerService
@@ -23,9 +22,13 @@ TIME_LIMIT = "1m"
 
 
 class SearchLauncher:
-    """Manager of `quorate check` subprocesses. `model` holds the arguments that select the model."""
+    """Manager of `quorate check` subprocesses.
 
-    def __init__(self, service: ExplorerService, model: Sequence[str]) -> None:
+    `model` holds the arguments that select the model, and `command` is the command line of the explorer.
+    """
+
+    def __init__(self, service: ExplorerService, model: Sequence[str], command: str) -> None:
+        self._command = command
         self._service = service
         self._model = tuple(model)
         self._running: set[SpawnedWorker] = set()
@@ -34,10 +37,12 @@ class SearchLauncher:
         """Search for the nearest violation, optionally of one `property`, or for a state that satisfies `state`.
 
         Return a summary (`said`), the equivalent `command`, and the resulting `walk`, empty if nothing was found.
+        The search has the bounds of the page, since with lower ones it could miss the nearest state.
         """
         name, text = self._service.export(query["walk"], "json")
-        room = self._service.choose_capacities(query["walk"], read_header(text).parameters).items()
-        bounds = [argument for bound, value in room for argument in ("-p", f"{bound}={value}")]
+        bounds = [
+            argument for bound, value in self._service.capacities.items() for argument in ("-p", f"{bound}={value}")
+        ]
         limits = ["--exactly", "--time-limit", TIME_LIMIT]
         arguments = ["check", *self._model, "--from", name, *bounds, *limits, *_build_goal_options(query)]
         with TemporaryDirectory() as folder:
@@ -46,7 +51,8 @@ class SearchLauncher:
             resolved = [str(file) if argument == name else argument for argument in arguments]
             output, errors = self._run_command([*resolved, "--format", "json"], Path(folder), is_connected)
         summary = self._summarise(json.loads(output)) if output else {"said": errors, "walk": ""}
-        return {"command": shlex.join(["quorate", *arguments]), **summary}
+        saving = f"{self._command} {shlex.join(['--walk', query['walk'], '--output', name])}"
+        return {"command": f"{saving} && {shlex.join(['quorate', *arguments])}", **summary}
 
     def stop_all(self) -> None:
         """Stop all running searches."""

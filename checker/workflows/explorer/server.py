@@ -34,6 +34,11 @@ HEADERS = {
 }
 """Headers that isolate responses from other origins. The page's own policy restricts scripts."""
 
+REFUSAL = """\
+This is not the address of the running explorer, which has a new one after each start.
+Open the address that `quorate explore` printed. To continue a walk, copy the part after # to that address.
+"""
+
 
 class HttpReply(NamedTuple):
     """An HTTP response. With a `name`, it is sent as a download."""
@@ -99,7 +104,7 @@ class _Handler(BaseHTTPRequestHandler):
         path, _, query_string = self.path.partition("?")
         _, token, name = [*path.split("/", 2), "", ""][:3]
         if not self._is_authorised(token):
-            self._send(HttpReply("", "text/plain", HTTPStatus.FORBIDDEN))
+            self._send(HttpReply(REFUSAL, "text/plain", HTTPStatus.FORBIDDEN))
             return
         route = self.server.routes.get(name)
         query = defaultdict(str, parse_qsl(query_string, keep_blank_values=True))
@@ -110,8 +115,10 @@ class _Handler(BaseHTTPRequestHandler):
         )
 
     def _is_authorised(self, token: str) -> bool:
-        """Check the token, and the Host header to prevent DNS rebinding."""
+        """Check the token, the Host header to prevent DNS rebinding, and that no other site sends the request."""
         here = (f"{HOST}:{self.server.server_port}", f"localhost:{self.server.server_port}")
+        if self.headers["Origin"] not in (None, *(f"http://{host}" for host in here)):
+            return False
         return self.headers["Host"] in here and compare_digest(token.encode(), self.server.token.encode())
 
     def _is_connected(self) -> bool:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Container, Iterable, Iterator, Mapping
+from collections.abc import Container, Iterable, Iterator
 from dataclasses import replace
 from threading import RLock
 from typing import Any
@@ -23,8 +23,8 @@ from ....traces import (
 )
 from ....traces.display.encoded_values import format_encoded_step
 from ....traces.explanation.disabled import describe_step_failure
-from ....traces.export.canvas import to_markup as as_svg
-from ....traces.export.page.page import draw_embedded
+from ....traces.export.page.document import to_html
+from ....traces.export.page.layout import draw_figure
 from ....traces.export.text import annotate_steps, format_reason_lines
 from ....traces.export.viewer_data import build_viewer_data
 from ....traces.stored.evidence import encode_step_in, find_evidence
@@ -66,14 +66,19 @@ class ExplorerService:
         """Whether the protocol has any message types."""
         return bool(self._walks.system.shape.messages)
 
+    @property
+    def capacities(self) -> dict[str, int]:
+        """The network capacities that were raised, with their values. A saved walk has lower ones."""
+        return {name: self._walks.system.protocol.parameters[name] for name in self._bounds}
+
     def walk(self, text: str) -> dict[str, Any]:
-        """Return a walk's viewer data and SVG diagram."""
+        """Return a walk's viewer data, and its diagram as HTML."""
         with self._lock:
             run = self._build_trace(text)
             return {
                 "walk": format_walk(self._parse(text)),
                 "sheet": build_viewer_data(run),
-                "drawing": as_svg(draw_embedded(run)),
+                "drawing": to_html(draw_figure(run)),
             }
 
     def inspect(self, text: str) -> dict[str, Any]:
@@ -109,18 +114,6 @@ class ExplorerService:
         with self._lock:
             run = self._minimise_capacity(self._build_trace(text))
             return name_of(open_recording(write(run))).replace(".json", f".{form}"), EXPORTERS[form](run)
-
-    def choose_capacities(self, text: str, recorded: Mapping[str, Any]) -> dict[str, int]:
-        """Return network capacities for a search from the end of a walk saved with the `recorded` parameters.
-
-        They leave space for the messages of any next step, and for one broadcast.
-        """
-        with self._lock:
-            state = self._walks.run(self._parse(text)).moments[-1].state
-            steps = () if state is None else self._walks.attempts(state)
-            sent = (len(tried.sent) for _, tried in steps if isinstance(tried, Outcome))
-            more = max(len(self._walks.system.refs) - 1, *sent, 0)
-            return {name: recorded[name] + more for name in self._bounds}
 
     def import_trace(self, source: Source) -> tuple[str, str]:
         """Convert the replayable prefix of a trace to a walk. Also return the reason for stopping early, or ""."""
@@ -211,5 +204,5 @@ def _describe_step(system: System, state: State | None, step: Step, tried: Tried
 
 
 def _describe_effects(system: System, state: State, moment: Moment) -> list[str]:
-    ((_, notes),) = annotate_steps(Trace(system, (Moment(ASSUMED, (), state), moment)))
+    ((_, notes),) = annotate_steps(Trace(system, (Moment(ASSUMED, (), state), moment)), budgets=False)
     return notes

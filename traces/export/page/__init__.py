@@ -1,9 +1,5 @@
-"""Export of traces as self-contained HTML pages that work offline.
+"""Self-contained HTML pages that work offline: a trace, a report of several, and the explorer.
 
-A page admits only its own script.
+All three show a trace in the viewer that `layout.py` builds and `viewer.js` controls. The scripts of a page are joined
+into one, which is the only script that its policy admits. They put the model's text into the page only as text.
 """
-
-from .document import render_document
-from .page import build_viewer, export_html, render_trace_page
-
-__all__ = ["build_viewer", "export_html", "render_document", "render_trace_page"]

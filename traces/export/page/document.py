@@ -20,7 +20,7 @@ def render_document(
 
     `scripts` names files in this package, `styles` is extra CSS, and `policy` holds extra CSP directives.
     """
-    code = "\n".join(map(read_asset, scripts))
+    code = "\n".join(map(read_asset, ("dom.js", *scripts)))
     rules = PALETTE + read_asset("page.css") + styles
     page = add(None, "html", lang="en", class_="quorate")
     head = add(page, "head")
@@ -35,8 +35,12 @@ def render_document(
     add(head, "style").text = rules
     add(page, "body").extend(body)
     add(page[-1], "script").text = code
-    text: str = ElementTree.tostring(page, "unicode", method="html")
-    return f"<!doctype html>\n{text}\n"
+    return f"<!doctype html>\n{to_html(page)}\n"
+
+
+def to_html(element: Element) -> str:
+    """Serialise an element as HTML."""
+    return ElementTree.tostring(element, "unicode", method="html")
 
 
 def read_asset(name: str) -> str:
@@ -52,6 +56,14 @@ def embed_json(name: str, content: Json) -> Element:
     element = add(None, "script", type="application/json", id=name)
     element.text = text
     return element
+
+
+def build_command(command: str = "", **attributes: object) -> Element:
+    """Build a command with a button that copies it."""
+    box = add(None, "div", class_="command")
+    add(box, "code", command, **attributes)
+    add(box, "button", "Copy", type="button", class_="copy", aria_live="polite")
+    return box
 
 
 def _hash(text: str) -> str:

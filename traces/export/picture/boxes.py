@@ -4,10 +4,11 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Mapping
 from dataclasses import dataclass
-from typing import NamedTuple
+from typing import Any, NamedTuple
 
 from ....checker.semantics import Envelope
 from ...data import TraceData
+from ...display.changes import diff_states
 from ...display.encoded_values import format_encoded_message, format_interruption, format_whole_step
 from ...explanation.causes import Causes
 from ...explanation.message_flow import track_messages
@@ -21,6 +22,8 @@ from .columns import Columns
 MAX_NOTE_LINES = 12
 
 _MAX_LINES_PER_ITEM = 6
+
+_MAX_OUTLINE_LINES = 2
 
 _MAX_LINES_PER_CIRCUMSTANCE = 9
 
@@ -48,13 +51,13 @@ class StepBox:
         return (len(self.title) + len(self.notes)) * LINE_HEIGHT + 9
 
 
-def build_boxes(trace: TraceData, causes: Causes, columns: Columns, briefly: bool) -> Iterator[StepBox]:
-    """Yield a box for each step after the first state. With `briefly`, each has a single line."""
-    for step, notes in annotate_steps(trace):
+def build_boxes(trace: TraceData, causes: Causes, columns: Columns) -> Iterator[StepBox]:
+    """Yield a box for each step after the first state."""
+    for step, notes in annotate_steps(trace, budgets=False):
         owner = step["process"] or ENVIRONMENT
         characters = columns.characters(owner)
-        heading = trace.format_time(step["number"]) + format_whole_step(step).removeprefix(f"{owner} ")
-        title = tuple(wrap_lines(f"{step['number']}  {heading}", characters, 1 if briefly else _MAX_LINES_PER_ITEM))
+        heading = _format_heading(trace, step, owner)
+        title = tuple(wrap_lines(heading, characters, _MAX_LINES_PER_ITEM))
         if "crash" in step:
             title += _wrap([f"and {format_interruption(step['crash'])}"], characters, _MAX_LINES_PER_ITEM)
         first = len(format_circumstances(step))  # These explain the step, so they are never left out.
@@ -62,7 +65,32 @@ def build_boxes(trace: TraceData, causes: Causes, columns: Columns, briefly: boo
         below += _wrap(
             format_decisions(causes, step["number"], has_lines=False), characters, _MAX_LINES_PER_CIRCUMSTANCE
         )
-        yield StepBox(Row(step["number"]), owner, title, () if briefly else below, is_fault(step))
+        yield StepBox(Row(step["number"]), owner, title, below, is_fault(step))
+
+
+def build_outline_boxes(trace: TraceData, columns: Columns) -> Iterator[StepBox]:
+    """Yield a small box for each step, with its heading and the names of the fields that it changes."""
+    for step in trace.steps[1:]:
+        number, owner = step["number"], step["process"] or ENVIRONMENT
+        characters = columns.characters(owner)
+        title = tuple(wrap_lines(_format_heading(trace, step, owner), characters, _MAX_OUTLINE_LINES))
+        if "crash" in step:
+            title += ("and crashes",)
+        changed = name_changed_fields(trace, number)
+        notes = _wrap([changed], characters, 1) if changed else ()
+        yield StepBox(Row(number), owner, title, notes, is_fault(step))
+
+
+def name_changed_fields(trace: TraceData, number: int) -> str:
+    """Return the names of the fields that a step changes: `term, voted_for`."""
+    changes = diff_states(trace.steps[number - 1]["state"], trace.steps[number]["state"])
+    paths = (change.path.removeprefix(f"{change.owner}.") for change in changes if not change.is_budget)
+    return ", ".join(dict.fromkeys(path.partition("[")[0] for path in paths))
+
+
+def _format_heading(trace: TraceData, step: Mapping[str, Any], owner: str) -> str:
+    said = format_whole_step(step).removeprefix(f"{owner} ")
+    return f"{step['number']}  {trace.format_time(step['number'])}{said}"
 
 
 def place_forgeries(trace: TraceData, visible: Collection[int]) -> dict[Envelope, Row]:

@@ -15,12 +15,9 @@ from ..fold import describe_gap, select_visible_steps
 from ..graph import ENVIRONMENT
 from ..text import LOOP_STARTS, format_trace_title, format_violation_lines
 from .arrows import ArrowRouter, list_arrows
-from .boxes import Row, StepBox, build_boxes, build_forgery_boxes, place_forgeries
+from .boxes import Row, StepBox, build_boxes, build_forgery_boxes, build_outline_boxes, place_forgeries
 from .columns import MARGIN, TARGET_WIDTH, Columns
 from .lanes import LABEL_WIDTH, LEGEND_WIDTH, draw_lane, draw_legend
-
-_MAX_DETAILED_STEPS = 200
-"""Longer traces get one-line boxes, which are easier to scan and faster to render."""
 
 ROW_GAP = 15
 
@@ -30,18 +27,23 @@ def export_svg(trace: TraceData) -> str:
     return to_markup(draw_trace(trace, select_visible_steps(trace.length)))
 
 
-def draw_trace(trace: TraceData, numbers: Iterable[int], width: float = TARGET_WIDTH) -> Element:
+def draw_trace(
+    trace: TraceData, numbers: Iterable[int], width: float = TARGET_WIDTH, *, is_outline: bool = False
+) -> Element:
     """Draw the steps with the given numbers, within `width` pixels if the processes fit.
 
     Each step is a group with a `data-step` attribute. Each message is a group with `data-sent` and `data-ended`, the
     steps that sent it and that received, heard or lost it. A forged message has a box of the class `forgery`.
+
+    An outline leaves out the values and the violation, for a page that shows them beside it.
     """
-    return _SpaceTimeDiagram(trace, set(numbers), width).render()
+    return _SpaceTimeDiagram(trace, set(numbers), width, is_outline=is_outline).render()
 
 
 class _SpaceTimeDiagram:
-    def __init__(self, trace: TraceData, numbers: set[int], width: float) -> None:
+    def __init__(self, trace: TraceData, numbers: set[int], width: float, *, is_outline: bool) -> None:
         self._trace = trace
+        self._is_outline = is_outline
         self._has_phases = any(trace.phases)
         names = [repr(ref) for ref in trace.system.refs] or [type(trace.system.protocol).__name__]
         arrows = list(list_arrows(trace, numbers))
@@ -50,10 +52,11 @@ class _SpaceTimeDiagram:
         self._router = ArrowRouter(arrows, names)
         self._columns = Columns(names, LABEL_WIDTH * self._has_phases, self._router.tracks, width)
         self._width = max(self._columns.width, LEGEND_WIDTH * self._has_phases)
-        entries = [
-            *build_boxes(trace, find_causes(trace), self._columns, briefly=len(numbers) > _MAX_DETAILED_STEPS),
-            *build_forgery_boxes(trace, self._columns, place_forgeries(trace, numbers)),
-        ]
+        if is_outline:
+            steps = build_outline_boxes(trace, self._columns)
+        else:
+            steps = build_boxes(trace, find_causes(trace), self._columns)
+        entries = [*steps, *build_forgery_boxes(trace, self._columns, place_forgeries(trace, numbers))]
         self._boxes = {box.row: box for box in sorted(entries, key=lambda box: box.row) if box.row.step in numbers}
         self._tops: dict[Row, float] = {}
         self._y: float = MARGIN
@@ -71,7 +74,8 @@ class _SpaceTimeDiagram:
             middle = self._columns.middle(name)
             add(behind, "line", class_="life", x1=middle, x2=middle, y1=first - 4, y2=self._y)
         self._router.draw(messages, self._columns, self._boxes, self._tops)
-        self._draw_note(front, "wrong", list(format_violation_lines(self._trace)))
+        if not self._is_outline:
+            self._draw_note(front, "wrong", list(format_violation_lines(self._trace)))
         has_faulty, height = bool(self._trace.faulty), self._y + MARGIN - ROW_GAP
         drawing = create_svg(self._width, height, format_trace_title(self._trace), read_diagram_css(has_faulty))
         _define_markers(drawing, has_faulty)
