@@ -206,6 +206,17 @@ def test_a_stall_opens_with_its_unmet_goal_and_its_guard_in_view(page, open_trac
     assert all(reason.summary in page.text_content("#violated") for reason in stall.why[1:])
 
 
+def test_a_stall_links_to_its_attempt_to_recover(page, open_trace, stall):
+    open_trace(stall)
+    page.click("#link")
+    expect(page.locator("#step")).to_contain_text(f"Step 0 of {stall.attempt.length}")
+    page.keyboard.press("End")
+    page.reload()
+    assert (selected(page), is_in_view(page, ".chosen")) == (stall.attempt.length, True)
+    page.click("#link")
+    expect(page.locator("#title")).to_contain_text("stuck after 8 steps")
+
+
 def test_steps_outside_the_causal_past_are_dimmed(page, open_trace, raft):
     open_trace(raft)
     page.check("#past")

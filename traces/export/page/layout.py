@@ -83,7 +83,8 @@ def _build_explanation() -> list[Element]:
     whole = add(None, "details", id="whole")
     add(whole, "summary", "Full explanation")
     add(whole, "pre", id="violated")
-    return [add(None, "div", id="why"), add(None, "nav", id="notable", aria_label="Notable steps"), whole]
+    link = add(None, "a", id="link", href="#", hidden="")
+    return [link, add(None, "div", id="why"), add(None, "nav", id="notable", aria_label="Notable steps"), whole]
 
 
 def _build_controls(others: Sequence[Element]) -> Element:

@@ -10,6 +10,7 @@ from typing import Any, NamedTuple
 
 from ....models.language.external import node_arguments
 from ...data import TraceData
+from ...display.model_values import pluralise
 from ...stored.files import open_recording, write
 from ...stored.naming import name_of
 from ..canvas import Element, add
@@ -46,7 +47,7 @@ def render_trace_page(title: str, traces: Sequence[ShownTrace], summary: Element
     """Render a page that opens on its `summary`, if it has one, and shows one trace at a time.
 
     The fragment `#trace=1&step=7` selects step 7 of the second trace. Without a step, a counterexample opens at its
-    last one.
+    last one. The attempts to recover from stalls are numbered after all `traces`.
     """
     main, styles = add(None, "main"), ""
     if summary is not None:
@@ -59,8 +60,14 @@ def render_trace_page(title: str, traces: Sequence[ShownTrace], summary: Element
     main[-1].set("hidden", "")
     figures = add(main, "template", id="figures")
     figures.extend(draw_figure(shown.trace) for shown in traces)
-    data = embed_json("traces", [_build_payload(shown) for shown in traces])
-    return render_document(title, [main, data], [*VIEWER_SCRIPTS, "traces.js"], styles + read_viewer_css())
+    payloads = [_build_payload(shown) for shown in traces]
+    for number, shown in enumerate(traces):
+        if attempt := shown.trace.attempt:
+            figures.append(draw_figure(attempt))
+            payloads[number]["link"] = "Step through the attempt to recover", len(payloads)
+            payloads.append(_build_attempt_payload(attempt, payloads[number], number))
+    body = [main, embed_json("traces", payloads)]
+    return render_document(title, body, [*VIEWER_SCRIPTS, "traces.js"], styles + read_viewer_css())
 
 
 def _build_replay() -> list[Element]:
@@ -79,4 +86,16 @@ def _build_payload(shown: ShownTrace) -> dict[str, Any]:
         "file": name_of(open_recording(shown.trace)),
         "packed": b64encode(gzip.compress(write(shown.trace).encode(), mtime=0)).decode(),
         "command": shown.command,
+    }
+
+
+def _build_attempt_payload(attempt: TraceData, stall: dict[str, Any], number: int) -> dict[str, Any]:
+    """Return the data of an attempt to recover. It has the file of its stall, which is the trace `number`."""
+    data = build_viewer_data(attempt)
+    data["steps"][0]["said"] = "the stuck state"
+    return {
+        **data,
+        **{name: stall[name] for name in ("check", "file", "packed", "command")},
+        "title": f"the best attempt to recover: {pluralise(attempt.length, 'more step')}",
+        "link": ("Back to the run that gets stuck", number),
     }

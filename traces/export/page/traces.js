@@ -11,7 +11,7 @@ function showAddress() {
   $("viewer").hidden = isSummary;
   if ($("summary")) $("summary").hidden = !isSummary;
   if (isSummary) {
-    if (viewer.sheet) document.querySelector(`a[href="#trace=${shownTrace}"]`).focus({ preventScroll: true });
+    if (viewer.sheet) $("summary").querySelector(`a[href="#trace=${shownTrace}"]`)?.focus({ preventScroll: true });
     scrollTo(0, summaryScroll);
     return;
   }
@@ -21,13 +21,15 @@ function showAddress() {
   const usualStep = sheet.kind === "run" ? 0 : sheet.steps.length - 1;
   if (sheet !== viewer.sheet) tabs.prefer(sheet.kind === "stuck" ? "explanation" : "stage");
   $("command").textContent = sheet.command;
+  $("link").hidden = !sheet.link;
+  if (sheet.link) Object.assign($("link"), { textContent: sheet.link[0], href: `#trace=${sheet.link[1]}` });
   const figure = document.importNode($("figures").content.children[shownTrace], true);
   viewer.open(sheet, figure, address.has("step") ? Number(address.get("step")) : usualStep);
 }
 
 viewer.select = (choose) => {
   viewer.show(choose(viewer.step));
-  history.replaceState(null, "", $("summary") ? `#trace=${shownTrace}&step=${viewer.step}` : `#step=${viewer.step}`);
+  history.replaceState(null, "", $("summary") || shownTrace ? `#trace=${shownTrace}&step=${viewer.step}` : `#step=${viewer.step}`);
 };
 
 $("download").onclick = async () => {

@@ -21,7 +21,7 @@ const viewer = {
     this.show(step);
   },
 
-  showVerdict({ kind, title, check, expected, model, why, violated, notable }) {
+  showVerdict({ kind, title, check, expected, model, why, violated, notable, link }) {
     $("title").textContent = $("title").title = expected ? `${title}, as expected` : title;
     $("model").textContent = $("model").title = check && !model.startsWith(`${check} `) ? `${check}: ${model}` : model;
     $("reason").textContent = why.find(([label]) => label !== "expected")?.[1] ?? "";
@@ -34,7 +34,7 @@ const viewer = {
     const links = notable.map(([number, caption]) =>
       Object.assign(button("", `${number}: ${caption}`, () => this.select(() => number)), { title: caption }));
     $("notable").replaceChildren(...(links.length ? [element("span", "label", "look at"), element("div", "", ...links)] : []));
-    $("explanation").classList.toggle("blank", !why.length && !links.length && $("whole").hidden);
+    $("explanation").classList.toggle("blank", !why.length && !links.length && !link && $("whole").hidden);
   },
 
   show(number) {

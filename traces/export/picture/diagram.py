@@ -102,7 +102,8 @@ class _SpaceTimeDiagram:
         The names form a separate opaque group, so that a page can pin them while scrolling.
         """
         entries = group_non_default_entries(self._trace)
-        if self._trace.from_anywhere:
+        is_attempt = self._is_outline and self._trace.kind == "run"  # it starts in the stuck state, and not in any
+        if self._trace.from_anywhere and not is_attempt:
             self._draw_note(parent, "note", [f"0  {format_assumed(self._trace.assumes)}", *entries.get("", [])])
         names.set("class", "heads")
         add(names, "rect", x=0, y=self._y - 4, width=self._width, height=LINE_HEIGHT + 7)
