@@ -60,7 +60,8 @@ def command(spec: ModelSpec, request: CheckRequest, count: int, steps: int, trac
     """Check the properties of MODEL along random walks.
 
     Simulation finds bugs quickly but is not exhaustive, so the exit status is 1 or 3. The generated count is the number
-    of steps taken. Three quarters of the walks exceed the default bounds, except those that -p or --size pin.
+    of steps taken. Three quarters of the walks exceed the default bounds. With -p or --size, they come on top of the
+    walks at those bounds, and raise only the other parameters.
     """
     request = replace(request, walks=WalkOptions(count, steps, request.seed))
     output, limits = OutputOptions(**report), hard_limits(request)

@@ -13,6 +13,7 @@ from random import Random
 
 from ...models.language import ModelError
 from ..core import Doubt, SearchResult, Stop, StopReason, WalkOptions, decide, explain_no_transitions
+from ..core.options import Focus
 from ..core.results.search_result import collect_pruned
 from ..core.results.verdict import restate
 from ..core.runs import Outcome, Run, Walks
@@ -41,8 +42,11 @@ def run_simulation(query: SearchQuery, engine: Engine, walks: WalkOptions, *, wi
 
     def perform(run: Run, end: float) -> Iterator[Outcome]:
         assert isinstance(run, Walks)
+        # The walks at bounds that the user chose are those of `--exactly`, so that raising the others loses no bug.
+        is_chosen = bool(bounds.pinned) and run.parameters == bounds.declared
+        steered = replace(query, options=replace(query.options, focus=Focus())) if is_chosen else query
         try:
-            result = _walk(query, engine, replace(walks, walks=run.count), query.problem_at(run.parameters))
+            result = _walk(steered, engine, replace(walks, walks=run.count), query.problem_at(run.parameters))
         except ModelError as error:
             dismissal: Dismissal | None = judge.dismiss_or_raise(error, run)
         else:
@@ -55,22 +59,33 @@ def run_simulation(query: SearchQuery, engine: Engine, walks: WalkOptions, *, wi
     if not wider:
         return _walk(query, engine, walks, query.problem_at(bounds.declared))
     # Each run has all threads and its own time limit, so they take turns in this process.
-    log = Scheduler(0).finish(Work(_divide_walks(bounds, walks), perform, budget=Deadline.after(math.inf)))
+    runs = _divide_walks(bounds, walks)
+    log = Scheduler(0).finish(Work(_perform_in_order(runs), perform, budget=Deadline.after(math.inf)))
     if not log.results:
         raise KeyboardInterrupt
-    return decide(_merge(query, walks, log.results), (), log, build_scope(bounds))
+    total = replace(walks, walks=sum(run.count for run in runs))
+    return decide(_merge(query, total, log.results), (), log, build_scope(bounds))
 
 
-def _divide_walks(bounds: Bounds, walks: WalkOptions) -> Schedule:
-    """Divide the walks equally among the initial bounds and wider ones."""
+def _divide_walks(bounds: Bounds, walks: WalkOptions) -> list[Walks]:
+    """Divide the walks equally among the initial bounds and wider ones. Bounds that the user chose get all of them."""
     widenings = islice(adjust.widenings(bounds, Random(walks.seed)), WIDER_BOUNDS_COUNT)
     # At equal bounds, the same seed would take the same walks.
     wider = list({tuple(parameters.values()): parameters for parameters in (bounds.declared, *widenings)}.values())
     share = -(-walks.walks // len(wider))
-    for number, parameters in enumerate(wider):
-        if (count := min(share, walks.walks - number * share)) > 0:
-            run = Walks(parameters, "simulation", is_required=False, count=count, seed=walks.seed, steps=walks.steps)
-            yield from perform_run(run)
+    counts = [min(share, walks.walks - number * share) for number in range(len(wider))]
+    if bounds.pinned:
+        counts[0] = walks.walks
+    return [
+        Walks(parameters, "simulation", is_required=False, count=count, seed=walks.seed, steps=walks.steps)
+        for parameters, count in zip(wider, counts, strict=True)
+        if count > 0
+    ]
+
+
+def _perform_in_order(runs: Sequence[Walks]) -> Schedule:
+    for run in runs:
+        yield from perform_run(run)
 
 
 def _walk(query: SearchQuery, engine: Engine, walks: WalkOptions, problem: CompiledProblem) -> SearchResult:

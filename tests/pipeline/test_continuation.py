@@ -12,6 +12,7 @@ from quorate.checker.core import LimitExceeded, Stop
 from quorate.checker.core.runs import Outcome, Walks
 from quorate.checker.loading.model import ModelSpec
 from quorate.checker.pipeline import execute
+from quorate.checker.strategies import simulation
 from quorate.checker.strategies.auto_bounds import driver, extended_budget, initial
 from quorate.testing import assert_holds
 
@@ -144,6 +145,22 @@ def test_a_simulation_and_a_comparison_pin_only_what_is_named(quorate, tmp_path)
     assert quorate("simulate", candidate, "-p", "nodes=3").exit_code == 1
     assert quorate("simulate", candidate, "-p", "crashes=0").exit_code == 3
     assert quorate("compare", base, candidate, "-p", "nodes=3").exit_code == 1
+
+
+def test_a_simulation_takes_all_its_walks_at_the_bounds_that_the_user_chose(quorate, tmp_path, monkeypatch):  # noqa: F811
+    taken, walk = [], simulation._walk
+
+    def record(query, engine, walks, problem):
+        taken.append((walks.walks, problem.problem.system.protocol.parameters, query.options.focus))
+        return walk(query, engine, walks, problem)
+
+    monkeypatch.setattr(simulation, "_walk", record)
+    command = "simulate", write(tmp_path, ELECTION, DURABLE), "-p", "nodes=3", "--walks", "40", "--engine", "reference"
+    quorate(*command, "--exactly")
+    output = quorate(*command).stdout
+    exactly, first, *wider = taken
+    assert (first, bool(wider)) == (exactly, True)
+    assert f"no violation in {sum(count for count, *_ in taken[1:])} random walks" in output
 
 
 def test_a_pinned_bound_keeps_its_value_in_every_run(tmp_path):
