@@ -13,7 +13,7 @@ from random import Random
 
 from ...models.language import ModelError
 from ..core import Doubt, SearchResult, Stop, StopReason, WalkOptions, decide, explain_no_transitions
-from ..core.options import Focus
+from ..core.focus import Focus
 from ..core.results.search_result import collect_pruned
 from ..core.results.verdict import restate
 from ..core.runs import Outcome, Run, Walks
