@@ -32,6 +32,7 @@ name = "forgetful"
 model = "raft"
 with = "forgetful.py"
 parameters = { crashes = 1 }
+engine = "reference"
 exactly = true
 
 [[check]]

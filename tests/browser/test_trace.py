@@ -8,7 +8,7 @@ import pytest
 from quorate.checker import check
 from quorate.models.mutants import STUCK_MUTANTS
 from quorate.models.raft import Raft
-from quorate.traces import Reason, explained, replay, write
+from quorate.traces import ASSUMED, Moment, Reason, explained, replay, write
 from quorate.traces.export.text import export_tests
 
 from ..models.counterexamples import stored_trace
@@ -271,6 +271,7 @@ OTHER_TRACES = {
 }
 
 
+@thin("no step", "lasso", sample=1)
 @pytest.mark.parametrize("name", OTHER_TRACES)
 def test_other_kinds_of_trace_have_the_same_layout(page, open_trace, name):
     trace = OTHER_TRACES[name]()
@@ -280,6 +281,12 @@ def test_other_kinds_of_trace_have_the_same_layout(page, open_trace, name):
     assert selected(page) == trace.length
     assert list_hidden(page, *PLACES, *([".chosen", ".heads"] if trace.length else [])) == []
     assert page.locator("#stage").evaluate("stage => stage.scrollWidth <= stage.clientWidth")
+
+
+def test_a_counterexample_to_induction_does_not_look_like_a_bug(page, open_trace, raft):
+    *_, before, last = raft.moments
+    open_trace(replace(raft, moments=(Moment(ASSUMED, (), before.state), last)))
+    assert page.text_content("#verdict.yellow #title").startswith("counterexample to induction")
 
 
 def test_a_run_of_one_step_is_singular(page, open_trace):

@@ -69,7 +69,8 @@ def build_viewer_data(trace: TraceData) -> dict[str, Any]:
     return {
         "model": f"{trace.name}  {format_bounds(trace.system.protocol.parameters)}".rstrip(),
         "kind": trace.kind,
-        "title": violated[0] if violated else f"a run of {pluralise(trace.length, 'step')}",
+        "title": _give_title(trace),
+        "is_induction": _is_induction(trace),
         "why": list(_shorten(_explain(trace))),
         "violated": violated,
         "notable": _list_notable(trace, causes),
@@ -79,7 +80,18 @@ def build_viewer_data(trace: TraceData) -> dict[str, Any]:
     }
 
 
+def _is_induction(trace: TraceData) -> bool:
+    return trace.from_anywhere and trace.kind != "run"
+
+
+def _give_title(trace: TraceData) -> str:
+    title = next(format_violation_lines(trace), f"a run of {pluralise(trace.length, 'step')}")
+    return f"counterexample to induction: {title}" if _is_induction(trace) else title
+
+
 def _explain(trace: TraceData) -> Iterator[tuple[str, str]]:
+    if _is_induction(trace):
+        yield "note", "The first state need not be reachable, so this may be a missing lemma and no bug."
     if expected := property_summaries(trace.system).get(trace.violated):
         yield "expected", expected
     if is_story(trace.why):

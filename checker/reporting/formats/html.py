@@ -78,9 +78,9 @@ def _give_reason(case: ReportCase, entries: Sequence[ReportEntry]) -> str:
         return _describe_pass(case, found, entries)
     if isinstance(found, Result) and not first.failed:
         return found.reason
-    cause = first.explanation
-    if first.trace and first.failed and not cause:
-        cause = next((lines[0] for lines in format_causes(first.trace)), "")
+    cause = ""
+    if first.trace and first.failed:
+        cause = first.explanation or next((lines[0] for lines in format_causes(first.trace)), "")
     others = sum(entry.failed for entry in entries[1:])
     reason = f"{first.message}: {cause}" if cause else first.message
     return f"{reason} (and {pluralise(others, 'more failure')})" if others else reason

@@ -21,11 +21,12 @@ const viewer = {
     this.show(step);
   },
 
-  showVerdict({ kind, title, check, expected, model, why, violated, notable, link }) {
+  showVerdict({ kind, is_induction, title, check, expected, model, why, violated, notable, link }) {
     $("title").textContent = $("title").title = expected ? `${title}, as expected` : title;
     $("model").textContent = $("model").title = check && !model.startsWith(`${check} `) ? `${check}: ${model}` : model;
     $("reason").textContent = why.find(([label]) => label !== "expected")?.[1] ?? "";
     $("verdict").className = "red";
+    if (is_induction) $("verdict").className = "yellow";
     if (expected) $("verdict").className = "green";
     if (kind === "run") $("verdict").className = "grey";
     $("why").replaceChildren(...why.flatMap(([label, text]) => [element("span", "label", label), Object.assign(element("span", label ? "" : "detail", text), { title: text })]));
