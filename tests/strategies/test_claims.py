@@ -321,9 +321,9 @@ def test_a_bundled_protocol_and_its_subclass_get_the_same_runs():
     assert plan(Raft()) == plan(SameRaft())
 
 
-def test_only_exact_bounds_omit_a_bundled_protocols_retransmissions():
+def test_a_bundled_protocol_takes_its_retransmissions_on_either_network():
     results = check(MultiPaxos(ballots=1), exactly=True), check(MultiPaxos(ballots=1), any_messages=True, exactly=True)
     assert [("replicas.resend_commit" in each.actions, ANY in each.parameters.values()) for each in results] == [
-        (False, False),
+        (True, False),
         (True, True),
     ]

@@ -90,7 +90,7 @@ def _protocol_steps(system: System) -> Iterator[Step]:
 def _process_steps(system: System, ref: Ref[Any]) -> Iterator[Step]:
     cls = system.shape.classes[ref.cluster]
     methods = {action.name: action for action in system.shape.shapes[ref.cluster].actions}
-    for name in retransmissions_of(cls):  # an unchanged bundled protocol may omit them from its actions
+    for name in retransmissions_of(cls):  # the variant whose cost is measured omits them from its actions
         methods.setdefault(name, MethodShape(name, parameters_of(cls, name, system.shape.resolver)))
     for method in methods.values():
         for arguments in [()] if method.draws else combinations(method.arguments.items):
