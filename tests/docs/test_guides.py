@@ -7,8 +7,8 @@ from pathlib import Path
 
 import pytest
 
-from .manual import FILES, ROOT, assert_console_examples, blocks, list_saved_files, quoted, read, rows, run, save
-from .tiers import thin
+from ..manual import FILES, ROOT, assert_console_examples, blocks, list_saved_files, quoted, read, rows, run, save
+from ..tiers import thin
 
 GUIDES = [
     "README.md",

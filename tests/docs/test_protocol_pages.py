@@ -25,13 +25,13 @@ from quorate.models.language import Protocol
 from quorate.models.mutants import MUTANTS
 from quorate.traces import Moment, Trace
 
-from .manual import quoted
-from .manual import read as read_section
-from .models.counterexamples import label_successors, label_trace, read, write
-from .models.goals import GOALS
-from .tiers import thin
+from ..manual import quoted
+from ..manual import read as read_section
+from ..models.counterexamples import label_successors, label_trace, read, write
+from ..models.goals import GOALS
+from ..tiers import thin
 
-PAGES = sorted((Path(__file__).parent.parent / "docs" / "protocols").glob("[a-z]*.md"))
+PAGES = sorted((Path(__file__).parents[2] / "docs" / "protocols").glob("[a-z]*.md"))
 STEPS = Path(__file__).with_name("diagram_steps.txt")
 METHOD = re.compile(r"\[`(\w+)\.(\w+)`\]\((.+?\.py)\)")
 IMPORT = re.compile(r"((?:`\w+`(?:, | or )?)+) from `([\w.]+)`")

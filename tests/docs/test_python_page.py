@@ -20,7 +20,7 @@ from quorate import checker
 from quorate.models.language import Place, Protocol
 from quorate.traces import Reason
 
-from .manual import FILES, read, save
+from ..manual import FILES, read, save
 
 BLOCK = re.compile(r"^```(\w+)\n(.*?)^```$", re.DOTALL | re.MULTILINE)
 PUBLIC = ("quorate.checker", "quorate.traces", "quorate.invariants", "quorate.models.language")

@@ -10,8 +10,8 @@ import pytest
 from quorate.models import kafka
 from quorate.models.mutants import MUTANTS
 
-from .manual import ROOT, assert_console_examples, blocks
-from .tools import require_package
+from ..manual import ROOT, assert_console_examples, blocks
+from ..tools import require_package
 
 PAGE = "docs/own-protocol.md"
 

@@ -8,7 +8,7 @@ from pathlib import Path
 
 import pytest
 
-from .manual import ROOT, blocks, run
+from ..manual import ROOT, blocks, run
 
 PAGE = "docs/from-tla.md"
 IMPORTS = """from __future__ import annotations

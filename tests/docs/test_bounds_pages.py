@@ -4,7 +4,7 @@ import sys
 
 import pytest
 
-from .manual import assert_console_examples, save
+from ..manual import assert_console_examples, save
 
 
 @pytest.fixture(autouse=True)

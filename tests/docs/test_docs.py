@@ -30,7 +30,7 @@ from quorate.checker.reporting.trace_files import FORMATS_BY_SUFFIX
 from quorate.checker.workflows.ci.values import KEYS
 from quorate.checker.workflows.explorer import ExplorerService
 
-from .manual import (
+from ..manual import (
     FILES,
     ROOT,
     assert_console_examples,

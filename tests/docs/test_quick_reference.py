@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 
-from .manual import blocks, quoted, read, rows, run
+from ..manual import blocks, quoted, read, rows, run
 
 PAGE = "docs/quick-reference.md"
 ELECTION, GENEROUS = blocks(PAGE, "python")

@@ -10,13 +10,13 @@ from click.testing import CliRunner
 
 from quorate.checker.cli import main
 
-from .manual import ROOT, blocks, read, save
+from ..manual import ROOT, blocks, read, save
 
 PAGES = ["docs/language.md", *sorted(f"docs/language/{page.name}" for page in (ROOT / "docs/language").glob("*.md"))]
 IMPORTS = blocks("docs/language.md", "py")[0]
 
 TESTED_ELSEWHERE = {"EagerServer", "Eager", "Stored"}
-"""The examples that do not extend the election. tests/test_docs.py runs them."""
+"""The examples that do not extend the election. tests/docs/test_docs.py runs them."""
 
 EXAMPLES = {
     names[-1]: source
