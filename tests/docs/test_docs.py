@@ -150,7 +150,7 @@ def test_renamed_action_is_updated_as_documented() -> None:
     assert run("check", "tickets.py", "-p", "crashes=1", "--exactly", "--trace", "bug.json")[0] == 1
     Path("tickets.py").write_text(FILES["tickets.py"].replace("def take(", "def ask("))
     sys.modules.pop("tickets", None)
-    (session,) = blocks("docs/commands/replay.md#traces update", "text")
+    (session,) = blocks("docs/counterexamples.md#Update a trace", "text")
     for example in session.split("$ quorate ")[1:]:
         command, expected = example.split("\n", 1)
         assert_matches(expected, run(*command.split())[1])
@@ -265,7 +265,7 @@ def test_life_of_a_check_lists_calls_in_order(monkeypatch: pytest.MonkeyPatch) -
 
 def test_explorer_walkthrough_matches() -> None:
     save("eager.py")
-    *_, command = blocks("docs/counterexamples.md", "sh")
+    *_, command = blocks("docs/counterexamples.md#Step through a model", "sh")
     _, _, *model, _, walk = shlex.split(command)
     desk = ExplorerService(ModelSpec(model[0], (model[2],), None, {}).protocol(), "raft")
     sheet = desk.walk(walk)["sheet"]
