@@ -34,7 +34,6 @@ GUIDES = [
     "docs/commands/simulate.md",
     "docs/commands/compare.md",
     "docs/commands/prove.md",
-    "docs/commands/mutate.md",
     "docs/commands/follow.md",
     "docs/commands/inspect.md",
     "docs/commands/clusters.md",
