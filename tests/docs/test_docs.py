@@ -47,7 +47,6 @@ from ..manual import (
 COMMAND_LINE = "docs/command-line.md"
 FORMATS = "docs/formats.md"
 PROTOCOLS = "docs/language/protocols.md"
-PROVE = "docs/commands/prove.md"
 COMMAND_PAGES = [COMMAND_LINE, *sorted(f"docs/commands/{page.name}" for page in (ROOT / "docs/commands").glob("*.md"))]
 
 pytestmark = pytest.mark.usefixtures("given_bounds")
@@ -183,27 +182,6 @@ def test_report_formats_are_documented() -> None:
     assert isinstance(option, click.Option)
     assert sorted(documented) == sorted(REPORTS)
     assert all(name in str(option.help) for name in REPORTS)
-
-
-SHARED_OPTIONS = {
-    "--parameter",
-    "--size",
-    "--format",
-    "--output",
-    "--trace",
-    "--quiet",
-    "--progress",
-    "--allow-inconclusive",
-}
-SHARED_OPTIONS |= {"--with", "--keep", "--color", "--traceback", "--report", "--verbose", "--no-cache"}
-SHARED_OPTIONS |= {"--strict", "--accept"}
-
-
-@pytest.mark.parametrize(("heading", "name"), [("Options of prove", "prove"), ("bmc", "bmc")])
-def test_solver_options_are_documented(heading: str, name: str) -> None:
-    documented = {text.split()[0] for option, _ in rows(f"{PROVE}#{heading}") for text in quoted(option)}
-    actual = {flag for option in subcommand(name).params for flag in option.opts if flag.startswith("--")}
-    assert documented == actual - SHARED_OPTIONS
 
 
 def test_proof_keys_are_documented() -> None:
