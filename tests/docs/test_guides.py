@@ -32,7 +32,6 @@ GUIDES = [
     "docs/compiler.md",
     "docs/command-line.md",
     "docs/commands/simulate.md",
-    "docs/commands/follow.md",
     "docs/commands/inspect.md",
     "docs/commands/clusters.md",
 ]
