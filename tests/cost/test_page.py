@@ -1,4 +1,4 @@
-"""Checks of the tables and the plot in `docs/protocol-costs.md`."""
+"""Checks of the tables and the plot in `docs/cost.md`."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from quorate.checker.workflows.cost.analysis import find_scaled_cluster, measure
 from ..manual import ROOT, run, save
 from ..tiers import thin
 
-PAGE = ROOT / "docs/protocol-costs.md"
+PAGE = ROOT / "docs/cost.md"
 
 
 def parse_rows(text: str) -> dict[str, list[list[str]]]:
@@ -23,7 +23,7 @@ def parse_rows(text: str) -> dict[str, list[list[str]]]:
     return {model: [cell.split(" / ") for cell in cells.split(" | ")] for model, cells in found}
 
 
-ROWS, VARIANT_ROWS = map(parse_rows, PAGE.read_text().split("## Variants"))
+ROWS, VARIANT_ROWS = map(parse_rows, PAGE.read_text().split("### Variants"))
 """Measurements by protocol. A cell has values for 3, 5 and 7 processes if they differ."""
 
 
