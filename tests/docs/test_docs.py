@@ -6,6 +6,7 @@ import gc
 import json
 import os
 import re
+import runpy
 import shlex
 import signal
 import subprocess
@@ -47,7 +48,9 @@ from ..manual import (
 COMMAND_LINE = "docs/command-line.md"
 FORMATS = "docs/formats.md"
 PROTOCOLS = "docs/language/protocols.md"
-COMMAND_PAGES = [COMMAND_LINE, *sorted(f"docs/commands/{page.name}" for page in (ROOT / "docs/commands").glob("*.md"))]
+TOPICS = ("ci", "cost", "counterexamples", "follow", "implementation", "large-models", "mutate", "proofs")
+COMMAND_PAGES = [COMMAND_LINE, *(f"docs/{topic}.md" for topic in TOPICS)]
+OPTIONS = runpy.run_path(str(ROOT / "docs/extensions/options.py"))
 
 pytestmark = pytest.mark.usefixtures("given_bounds")
 
@@ -112,20 +115,26 @@ def test_commands_are_documented() -> None:
     assert documented == set(main.list_commands(click.Context(main)))
 
 
+@pytest.mark.parametrize("page", COMMAND_PAGES)
+def test_tables_of_options_are_current(page: str) -> None:
+    assert read(page) == OPTIONS["written"](read(page)), "regenerate with python docs/extensions/options.py"
+
+
+def test_a_stale_table_of_options_is_rewritten() -> None:
+    page = OPTIONS["written"]("<!-- options: bmc -->\n| `--gone` | |\n<!-- end of options -->")
+    assert "--gone" not in page
+    assert "| `--seed INTEGER` | Random seed for the solver. Default: 0. |" in page
+    assert "`--strict`" in page.partition("also takes")[2]
+
+
 def test_check_options_are_documented() -> None:
-    documented = {
-        text.split()[0] for option, _ in rows(f"{COMMAND_LINE}#Options of check") for text in quoted(option)
-    } - {
-        "-p",
-        "-q",
-        "-v",
-    }
-    actual = {option.opts[-1] for option in subcommand("check").params if option.opts[0].startswith("-")}
-    assert documented == actual
+    documented = set(re.findall(r"--[\w-]+", read(f"{COMMAND_LINE}#Options of check")))
+    options = [option for option in subcommand("check").params if isinstance(option, click.Option)]
+    assert {option.opts[-1] for option in options if not option.hidden} <= documented
 
 
 def test_every_option_of_every_command_is_mentioned() -> None:
-    text = "".join(read(page) for page in [*COMMAND_PAGES, "docs/ci.md"])
+    text = "".join(read(page) for page in COMMAND_PAGES)
     commands = [subcommand(name) for name in main.list_commands(click.Context(main))]
     commands += [inner for group in commands if isinstance(group, click.Group) for inner in group.commands.values()]
     options = {name for command in commands for option in command.params for name in option.opts if name[:2] == "--"}

@@ -26,14 +26,11 @@ GUIDES = [
     "docs/proofs.md",
     "docs/implementation.md#Drive a system with a script",
     "docs/follow.md",
-    "docs/large-models.md#Keep the optimisations",
-    "docs/large-models.md#Stop and resume",
+    "docs/large-models.md#Resume a finished search",
     "docs/cost.md",
     "docs/from-tla.md",
     "docs/compiler.md",
     "docs/command-line.md",
-    "docs/commands/simulate.md",
-    "docs/commands/inspect.md",
 ]
 """The pages whose examples need only the saved files. The others have tests beside their features."""
 
