@@ -2,6 +2,9 @@
 
 There are two passes. The first matches each process's events separately and can only reject. The second looks for one
 execution of the whole model; only that accepts.
+
+The second pass revises its recent choices when a later line contradicts them. Old steps and messages leave the memory.
+Undelivered messages stay, and so do those that a property reads through `sent`.
 """
 
 from .coverage import Coverage

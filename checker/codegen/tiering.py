@@ -1,4 +1,8 @@
-"""Tiered compilation: load or compile baseline code, and build optimised code while that runs."""
+"""Tiered compilation: load or compile baseline code, and build optimised code while that runs.
+
+If a search ends before the optimised code is ready, the next run goes on with that build, unless the search is too
+short to gain from it.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,16 @@
-"""The space of clauses: quantifiers, terms and atoms, derived from the declared types of a program."""
+"""The space of clauses: quantifiers, terms and atoms, derived from the declared types of a program.
+
+A clause has up to four literals, under at most two quantifiers. A quantifier ranges over the processes of a cluster,
+the messages of a class, a symbol type, or the members of a set.
+
+A literal tests an enum, a `Literal`, the class of a union, `None` or a Boolean, compares two values of one type, tests
+membership, or calls a Boolean helper. It may also say that a sequence of constants still has its default. Integers are
+compared only if the same parameters bound them. If the proof lifts no bound, those of a small range are also compared
+with its values.
+
+A clause under two quantifiers normally relates their variables. If no such clause helps, an unrelated pair of literals
+is tried, such as "if a client holds the lock, the server has a holder".
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,10 @@
-"""On-disk cache of what the compiler derives from a model: IR, kernel source and machine code."""
+"""On-disk cache of what the compiler derives from a model: IR, kernel source and machine code.
+
+- The key of the IR is the model's fingerprint, the checker's source and the Python version.
+- That of kernel source adds the parameters, properties and options, and the engine's source.
+- That of machine code is the kernel source, the processor's name and features, the LLVM version and the source of the
+  kernel compiler.
+"""
 
 from __future__ import annotations
 

@@ -58,4 +58,4 @@ def test_a_name_of_a_protocol_is_recorded_only_from_a_page_that_gives_its_module
 def test_internals_and_old_names_are_not_the_manual():
     titles = {page.partition("\n")[0] for page in read_manual()}
     assert "# Language reference" in titles
-    assert not {"# Compatibility", "# The native engine"} & titles
+    assert not {"# Compatibility", "# Engines and analyses"} & titles

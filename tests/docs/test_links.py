@@ -16,7 +16,7 @@ from markdown_it import MarkdownIt
 from markdown_it.token import Token
 
 ROOT = Path(__file__).parents[2]
-FOLDERS = ("docs", "tests", "benchmarks")
+FOLDERS = ("docs", "tests", "benchmarks", "checker")
 PAGES = sorted([*ROOT.glob("*.md"), *(page for folder in FOLDERS for page in (ROOT / folder).rglob("*.md"))])
 REFERENCE = sorted((ROOT / "docs/reference").glob("*.md"))
 ENTRIES = runpy.run_path(str(ROOT / "docs/extensions/entries.py"))

@@ -1,4 +1,9 @@
-"""The instance for which code is generated if its layout is wider than the bounds of a search."""
+"""The instance for which code is generated if its layout is wider than the bounds of a search.
+
+The state is laid out for the highest planned bounds, and the code reads the actual values at run time. So `terms=2` and
+`terms=4` can share their code. Another size of a cluster or `Symbol` class needs new code, and so does a parameter that
+shapes a type in another way, such as by the keys of a `Map`.
+"""
 
 from __future__ import annotations
 

@@ -3,6 +3,9 @@
 A queue of six messages of nine classes has hundreds of cells, and each costs a line in every kernel that copies,
 compares or packs it. As words, a message is one cell, and its classes share their bits. The price is decoding, and
 a build with more room if a step puts a value far outside its range there. So narrow values keep their cells.
+
+An item stays packed until a step reads it, in the words that it would have as a member of a set. Slices, appends and
+stores copy those words. A union outside a sequence is packed if that saves a byte.
 """
 
 from __future__ import annotations

@@ -1,4 +1,11 @@
-"""Sparse sets and dicts, which are stored by their members. Like the messages of a network, those are kept in slots."""
+"""Sparse sets and dicts, which are stored by their members. Like the messages of a network, those are kept in slots.
+
+A collection is a count and a sorted array of slots, so equal collections have equal words. Symmetry permutes each
+member, and sorts them again. The classes of a union share the words of a slot.
+
+The number of slots is no bound. If a state needs more, the model is compiled with twice as many. A collection that
+would fill much of its type stays a bit set or a table.
+"""
 
 from __future__ import annotations
 

@@ -3,6 +3,12 @@
 A state that is converted wrongly could hide a reachable one. So the moves of bits must first agree with decoding and
 encoding on a sample of the stored states. If there are none, or they do not, the levels are computed again, which is
 far faster than decoding every state.
+
+Bits can be moved only if nothing but the number of slots changes. That is not so if:
+
+- a collection becomes a bit set or a table, or the slots of a `MessageSet` become bits;
+- the collection is part of a message, or of a member of another sparse collection;
+- one field has several collections that grow together, and their slots differ in width.
 """
 
 from __future__ import annotations

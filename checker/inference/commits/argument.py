@@ -1,4 +1,8 @@
-"""Collect the lemmas of the argument, test them on samples, and write them with their hints."""
+"""Collect the lemmas of the argument, test them on samples, and write them with their hints.
+
+Each field of a message has a few possible meanings. The first that holds in all samples becomes an optional lemma,
+which is dropped if it is not inductive. Every lemma has a `@uses` hint from a fixed table.
+"""
 
 from __future__ import annotations
 

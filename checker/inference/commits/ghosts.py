@@ -1,4 +1,9 @@
-"""The ghost fields and helpers of the argument, and the words in which its lemmas speak of a model."""
+"""The ghost fields and helpers of the argument, and the words in which its lemmas speak of a model.
+
+For each round they record its leader, that leader's log and the length that it started with, how much each replica has
+*held*, and how much a write quorum has (*chosen*). The write quorum is a quorum if rounds are won by votes. Otherwise
+it is all replicas, or those that the grant names.
+"""
 
 from __future__ import annotations
 

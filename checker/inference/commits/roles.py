@@ -1,4 +1,13 @@
-"""Find the fields that hold a replica's log and round, and the conditions under which it leads."""
+"""Find the fields that hold a replica's log and round, and the conditions under which it leads.
+
+- The *log* is a list that grows within a round.
+- The *round* is the greatest number of a process that never falls.
+- A *leader* meets a condition that at most one process meets in a round, and under which it only extends its log.
+- A *candidate* meets the condition from which a process comes to lead in the same round. Without such a condition,
+  rounds are granted.
+- The *round of the log* is another number that equals the round in leaders, or else the round in the last item, or else
+  the round.
+"""
 
 from __future__ import annotations
 

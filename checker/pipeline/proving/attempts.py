@@ -1,4 +1,8 @@
-"""Attempt a proof with given lemmas, in the widest scope that allows it."""
+"""Attempt a proof with given lemmas, in the widest scope that allows it.
+
+If the user named no invariant and the encoding failed, the first narrower scope keeps some of the bounds. The next
+lifts only the numbers of faults and the bounds that the user named, and the last only those named bounds.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,10 @@
-"""Check an unbounded proof outside its given parameters, where the bounded cross-check does not reach."""
+"""Check an unbounded proof outside its given parameters, where the bounded cross-check does not reach.
+
+The reference engine raises each lifted bound by several amounts, on its own and with all others, and adds members to
+each group of any size. Its budget of transitions grows with the proof. That search also supplies the samples for the
+comparison with the formulas: a transition for each kind of step and branch that it reached, and a few random ones. The
+solver supplies the rest. If Z3 refutes a sample, and a longer search finds no violation, that is an internal error.
+"""
 
 from __future__ import annotations
 

@@ -3,6 +3,9 @@
 Those encodings lift more bounds, and can thereby lose a proof. Suppose that a step takes the last item of a filtered
 log. With the filter encoded, only a new lemma may show that there is one. Without that encoding, the proof omits the
 step's assignment or keeps the bound of the log, and says so.
+
+The attempt with those encodings ends at the first obligation that uses up its limit. If the fallback fails too, the
+report has the counterexample of the first attempt.
 """
 
 from __future__ import annotations

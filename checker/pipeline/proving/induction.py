@@ -1,4 +1,9 @@
-"""One attempt at a proof in one scope: the induction, the cross-check, and the obligations that no step fails."""
+"""One attempt at a proof in one scope: the induction, the cross-check, and the obligations that no step fails.
+
+The obligations that no step fails come after the induction has succeeded. If the hypothesis is too weak for them, the
+proof first adds the model's other lemmas and proof classes. Unless a search finds a real failure, it then narrows its
+scope. If no bound is lifted, an exhaustive search can decide the obligation.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,13 @@
-"""Lemma inference: find lemmas that make invariants inductive. The result is a suggestion for `prove` to check."""
+"""Lemma inference: find lemmas that make invariants inductive. The result is a suggestion for `prove` to check.
+
+In a model with messages, one pass speaks of those sent so far, and has the derived candidates. The other speaks of
+those in flight, and has the ghost sets. It suits a protocol that relies on a message being delivered only once, and
+comes first if the model has lemmas and never calls `sent`.
+
+Redundant lemmas are removed, and the search repeats with larger bounds until it needs no further lemma, in at most
+three instances. For a proof of any size, a small cluster is raised to the first size from 4 to 7 that the model allows.
+If that gives no proof, inference works at the declared size.
+"""
 
 from __future__ import annotations
 

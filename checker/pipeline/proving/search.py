@@ -1,4 +1,12 @@
-"""Search for a reachable violation of a proof's invariants, raising only the bounds that the proof lifts."""
+"""Search for a reachable violation of a proof's invariants, raising only the bounds that the proof lifts.
+
+It starts on the reference engine, and raises the lifted bounds together and one at a time. With `--any`, it also tries
+smaller clusters. Unless the model is small, it then does the required searches of a default check. In a large proof it
+starts at the first obligation that fails, so the steps that a candidate change alters come first.
+
+The same search follows a successful default proof, for the invariants that it does not name. A small model then gets
+the default check too, with its long walks.
+"""
 
 from __future__ import annotations
 

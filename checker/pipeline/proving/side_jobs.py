@@ -1,4 +1,8 @@
-"""Work that starts on the spare cores once lemma inference turns out to be long."""
+"""Work that starts on the spare cores once lemma inference turns out to be long.
+
+They also start once the argument for commit safety has failed. The default check comes first, and then the passes that
+still wait. A counterexample ends the proof at once. With one job, the check interrupts the search for lemmas.
+"""
 
 from __future__ import annotations
 

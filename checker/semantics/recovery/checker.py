@@ -1,4 +1,8 @@
-"""The decision whether a state is stuck, and whether a bound could be the cause."""
+"""The decision whether a state is stuck, and whether a bound could be the cause.
+
+A few runs that deliver every message promptly come first, and nearly always reach the goal. If they do not, a search
+tries all interleavings, and `separate.py` explores each process on its own.
+"""
 
 from __future__ import annotations
 

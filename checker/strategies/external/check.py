@@ -1,6 +1,10 @@
 """A check of external nodes: an exhaustive search at small bounds, and walks and rounds at larger ones.
 
 The states of nodes with clocks never repeat, so those get only straight walks.
+
+The exhaustive search has one term and one entry beyond what the nodes start with, and raises each bound by one while
+that stays cheap. Walks raise every bound by 3 or 4. A search by *rounds* takes an input, and then the messages that it
+causes within a majority. Figure 8 of the Raft paper takes some twenty steps, but only a few rounds.
 """
 
 from __future__ import annotations

@@ -1,4 +1,10 @@
-"""One run of the recovery check: a search or a batch of walks, each of whose states is tested."""
+"""One run of the recovery check: a search or a batch of walks, each of whose states is tested.
+
+On the unbounded network, the native engine lists the control states, and those with short paths are tested first. The
+listing may do half as much work as the tests are allowed. If it needs more, the states are tested in breadth-first
+order, as they are with a limit on states or depth, and on the reference engine. For a stuck state, a limited
+breadth-first search looks for a shortest trace. Failing that, the listed path is replayed and shrunk.
+"""
 
 from __future__ import annotations
 

@@ -2,6 +2,9 @@
 
 Suppose that "a leader is eventually elected" fails at `terms=2` only because no third term is allowed. That is a
 suspicion, and it stands until a search at higher bounds shows a pass. A real violation at any bounds ends the check.
+
+A default check raises each bound once, and further while that is cheap. If the first crash does not fit, it tries that
+crash at the declared bounds, with a higher limit on states.
 """
 
 from __future__ import annotations

@@ -1,4 +1,10 @@
-"""The check of temporal properties within fixed bounds: build the state graph, then search it for fair cycles."""
+"""The check of temporal properties within fixed bounds: build the state graph, then search it for fair cycles.
+
+The graph has every state and edge, since symmetry and the unbounded network are unsound for cycles. A violation is a
+strongly connected component that avoids the goal and has a fair cycle (Emerson and Lei, "Modalities for Model
+Checking", 1987). The tests compare it with a brute-force oracle, and with TLC's verdicts in
+`tests/temporal/published.py`.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,9 @@
-"""Counterexample shrinking: fewer steps, fewer faults and lower parameters."""
+"""Counterexample shrinking: fewer steps, fewer faults and lower parameters.
+
+It deletes and moves steps, weakens faults and lowers parameters, and keeps each edit after which the trace still fails.
+It then searches the next lower value of each raised parameter. If `crashes=0` has no counterexample, the trace
+*requires* `crashes=1`. A last search looks for a shorter trace. Stuck states and real code get only the edits.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,8 @@
-"""Read the candidate witnesses of a property off its IR."""
+"""Read the candidate witnesses of a property off its IR.
+
+Each field that the property reads must leave its default. If it tests `role == "leader"`, each case of `role` is a
+witness too.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,7 @@
-"""The choice of the tests that cause a stall, among those whose removal lets recovery get further."""
+"""The choice of the tests that cause a stall, among those whose removal lets recovery get further.
+
+The user's own tests come before those of a bundled protocol, and a test of a role that `@initial` assigns comes last.
+"""
 
 from __future__ import annotations
 

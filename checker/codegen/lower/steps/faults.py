@@ -1,4 +1,8 @@
-"""The steps of faults: crashes between and within steps, backups and partitions."""
+"""The steps of faults: crashes between and within steps, backups and partitions.
+
+A step with sync points has a second kernel, which runs each interrupted variant and drops its unsent messages. It runs
+only while a crash is possible.
+"""
 
 from __future__ import annotations
 

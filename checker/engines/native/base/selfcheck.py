@@ -1,4 +1,19 @@
-"""Cross-check the machine code against the reference engine during a run."""
+"""Cross-check the machine code against the reference engine during a run.
+
+- By coverage. The machine code saves the first state in which it takes each action, handler and fault, and each branch
+  within them. Both engines must agree on the successors and the properties there.
+- By depth. All steps are compared in the first states, and then at growing intervals. These states also test the
+  reductions: a permuted state must behave alike, and restoring dead messages must change nothing.
+- Steps never taken. After an exhaustive search, the reference engine tries those steps in a sample of states, in case a
+  guard is wrongly false.
+
+The last two have a counted allowance, in words of successors, so a model with large states gets fewer samples. The
+comparison by coverage has no limit. `draw_check.py` tests drawn arguments in all these states.
+
+Other searches add their own checks. The entries of tables are compared with CPython on an unbounded network, and with
+the packed search on interned states. For recovery, the reference engine replays some runs to the goal, and tries to
+recover from the first state that machine code calls stuck.
+"""
 
 from __future__ import annotations
 

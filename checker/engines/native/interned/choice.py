@@ -2,6 +2,17 @@
 
 Every search starts on packed states. If its levels predict a long run, it starts again with the kernels for
 interned states. It returns to packed states if the tables hit too rarely.
+
+The final counts and the counterexample are the same. With symmetry, a step that exceeds two bounds may be counted under
+either.
+
+States always stay packed in these cases:
+
+- shards, checkpoints, temporal properties and walks;
+- a `MessageSet`, a model without messages, actions of the protocol itself, drawn arguments, or `sent`;
+- a history, assumption or step invariant that reads messages in flight;
+- `Byzantine`, `RestoredDisk`, a fault with `when`, a sync point in a loop, or a message wider than 62 bits;
+- more than 240 permutations, or more than 62 processes, channels or steps of faults (31 with sync points).
 """
 
 from __future__ import annotations

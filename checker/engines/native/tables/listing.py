@@ -6,6 +6,9 @@ that such a target can tell apart, and they are tested once it has finished.
 
 An unfinished sweep is of no use here: it has the states of low rank, and may lack a crash in the first step.
 So its work is not counted, and the tests or a breadth-first search in their place keep the whole allowance.
+
+Recovery is such a target, since it loses the messages in flight. A goal that reads messages gets a search of the
+protocol's own network, because the largest sets would be the wrong ones for it.
 """
 
 from __future__ import annotations

@@ -1,4 +1,9 @@
-"""Encoding of `heard`: the senders of a message, among the stored messages and the Byzantine processes."""
+"""Encoding of `heard`: the senders of a message, among the stored messages and the Byzantine processes.
+
+The result has one formula for each sender: a matching message is on a route from it to this process, or to any process
+if the class is signed. A faulty process is a sender if some message within the class's domain matches. A lifted bound
+excludes no message, which only adds senders and so disables no guard.
+"""
 
 from __future__ import annotations
 

@@ -2,6 +2,14 @@
 
 Both describe positions by Skolem terms with axioms. The code for one item is encoded once, at a bound variable, so
 that the Skolem terms inside it depend on the position. Other positions are then substituted for that variable.
+
+- A filter is a fresh length, a rising function into the source, and its inverse. `any`, `all`, `min` and `max` go
+  through the source instead.
+- `next(...)`, or a loop that does nothing before it leaves, is a fresh position before which no iteration leaves. The
+  body runs once, there.
+
+Each evaluation of a filter has functions of its own. To show that two of them agree takes an induction over the list,
+which Z3 does not do.
 """
 
 from __future__ import annotations

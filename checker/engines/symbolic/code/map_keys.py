@@ -2,6 +2,10 @@
 
 A `Map` has exactly the keys of its range, so lifting the bound of that range does not merely add states: it changes
 what `in`, a lookup and `max` mean. The encoding therefore keeps such a parameter as an unknown integer.
+
+Every range and length that mentions the parameter keeps its bound, and the model may read it. The proof covers each
+value for which the defaults are within their ranges and the map has a key. A ghost map of a proof class has infinitely
+many keys instead, unless something other than `all` or `any` goes through the keys of a map.
 """
 
 from __future__ import annotations

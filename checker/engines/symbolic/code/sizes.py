@@ -1,4 +1,8 @@
-"""The sizes of unbounded collections, which can only be compared with a small constant or with a majority."""
+"""The sizes of unbounded collections, which can only be compared with a small constant or with a majority.
+
+`sum(p(x) for x in items)` is the size of the set of members, keys, processes or indices that pass. In a history method,
+the size or sum of an unbounded collection is any number with the right sign.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,11 @@
-"""Cross-check the encoding of a bounded instance against the reference engine, in both directions."""
+"""Cross-check the encoding of a bounded instance against the reference engine, in both directions.
+
+The encoding must contain a transition of a short search for each kind of step and each arm of an `if` that the search
+reached. Conversely, for each kind of step and branch that the encoding allows, Z3 supplies a transition from a state
+that satisfies the hypothesis, and the reference engine must reproduce it. That direction does not depend on depth.
+
+Forged deliveries and each sync point count as kinds of step. What is too large to encode or solve is skipped.
+"""
 
 from __future__ import annotations
 

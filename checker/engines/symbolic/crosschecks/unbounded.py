@@ -1,6 +1,15 @@
 """Cross-check the formulas of an unbounded proof: each sampled state and transition must be a model of them.
 
 The formulas may allow more than the reference engine does, so only this direction can be checked.
+
+Together with all axioms, Z3 must find that:
+
+- the initial formula admits the initial states;
+- each state satisfies the domain constraints, and each reachable one the hypothesis;
+- the step formula admits each transition, with the same values of the step invariants and of some other properties;
+- a property can be false where the reference engine finds it false. These states are spliced from two samples.
+
+This also stops a proof whose hypothesis or axioms are unsatisfiable.
 """
 
 from __future__ import annotations

@@ -2,6 +2,8 @@
 
 If a value has arguments (`at`), its variables are uninterpreted functions of them. Z3 identifies a variable by its
 name, so each value gets a unique name from the context, and its parts extend that by their position.
+
+A bounded scalar is a binary decision tree of Boolean variables, so it needs no exactly-one constraint.
 """
 
 from __future__ import annotations

@@ -2,6 +2,8 @@
 
 Each `@quorum` method is tested exhaustively on small groups before this axiom is assumed. The majorities of a cluster
 have a second axiom. A process class that overrides `is_quorum` is encoded as its code, and neither axiom speaks of it.
+
+That axiom gives each majority two members, unless the cluster has only one.
 """
 
 from __future__ import annotations

@@ -1,4 +1,8 @@
-"""Symbolic networks: messages in flight, sending, delivery and loss."""
+"""Symbolic networks: messages in flight, sending, delivery and loss.
+
+Without bounds, each encoding only adds behaviours. A set ignores the capacity, a message of a `Bag` may stay in flight
+after its delivery, and a step that sends to a `Fifo` in an unbounded loop sends in any order.
+"""
 
 from __future__ import annotations
 

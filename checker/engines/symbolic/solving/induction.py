@@ -1,4 +1,8 @@
-"""Verification conditions for k-induction."""
+"""Verification conditions for k-induction.
+
+In 1-induction, one process represents all that are symmetric to it. Consecution needs no query if the step changes no
+field or class of messages that the property reads.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,7 @@
-"""Small bounded instances of an unbounded proof, used for counterexamples and unsat cores."""
+"""Small bounded instances of an unbounded proof, used for counterexamples and unsat cores.
+
+The network of an instance holds at most two messages on each route or queue, if there are many possible ones.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,17 @@
-"""Strategy for solving proof obligations: alternate between the unbounded query and small instances."""
+"""Strategy for solving proof obligations: alternate between the unbounded query and small instances.
+
+An unbounded goal is split into its conjuncts, and those that the step leaves unchanged are dropped. The rest go through
+these stages until one decides them:
+
+1. A solver that keeps the hypothesis between queries tries to refute the query by triggers alone. This settles most.
+2. New solvers with low resource limits try the lemmas that `@uses` names, then all lemmas.
+3. The bounded instance at the given parameters yields a counterexample, or an unsat core of hypotheses.
+4. The unbounded query is tried with only the core, and with all hypotheses.
+5. A slightly larger instance is searched for a counterexample.
+6. The unbounded query is restarted with new seeds and growing limits.
+
+All obligations pass stage 2 before any goes further. Once one has a counterexample, the hard ones are left open.
+"""
 
 from __future__ import annotations
 

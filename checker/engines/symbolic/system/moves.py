@@ -1,4 +1,12 @@
-"""The symbolic transition relation: actions, real and forged deliveries, their interruptions, losses and faults."""
+"""The symbolic transition relation: actions, real and forged deliveries, their interruptions, losses and faults.
+
+The faulty processes are one Boolean each, which the initial formula chooses and no step changes. Each handler has one
+more move for each receiver, with an arbitrary message from any faulty process that its annotation allows.
+
+An interrupted step runs the function that `ir/cuts.py` derives from the whole step. It has one move for each fault and
+sync point, or one with a symbolic sync point if a loop contains one. Each send since the previous sync point gets a
+fresh guard, so that it may be missing.
+"""
 
 from __future__ import annotations
 
