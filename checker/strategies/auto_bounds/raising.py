@@ -2,6 +2,9 @@
 
 A small lock service may finish its planned searches in a blink. Its `tokens` then go from 2 to 4, 8 and 16, and its
 clients from 2 to 5, until the next search is predicted to exceed the seconds below or adds no state.
+
+All bounds rise in turn, then each alone, and then groups of them. A range that adds no state is still tried at a high
+value, since a guard may wait for a high number.
 """
 
 from __future__ import annotations

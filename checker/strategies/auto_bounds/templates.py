@@ -1,5 +1,16 @@
 """Turn a row of the table into the parameters of a model.
 
+The role of a bound comes from the model's code, never from its name:
+
+    voters    a group of which a step computes a majority, as by `is_quorum` or `2 * votes > n`
+    rounds    the bound of the counter that steps most often put in order, other than a position in a sequence
+    items     the bound of a sequence that is not a history variable
+    budgets   the bounds of shared fields and history variables that only count events
+    messages  the limits of the network, or of the messages in shared fields
+    actors    the numbers of processes, or of the members that act in their place
+
+A bound with several roles gets the highest of their values.
+
 What is recognised in the source only narrows a column to the bounds that matter most. If no step computes a majority,
 every cluster counts as voters. If no step compares round numbers, every counter counts as the rounds.
 
