@@ -187,7 +187,8 @@ def test_a_name_can_be_pasted_with_its_brackets(text):
 def test_the_manual_explains_each_code():
     _, _, tables = (ROOT / "docs/warnings.md").read_text().partition("## The model")
     rows = re.findall(r"^\| `([a-z-]+)` \|(.*)\|$", tables, re.MULTILINE)
-    assert [code for code, _ in rows] == [code for code in Code if code not in INTERNAL_CODES]
+    retired = Code.DEFAULT_BOUNDS, Code.UNKNOWN_LOSS  # no check gives them, so only the changelog has them
+    assert [code for code, _ in rows] == [code for code in Code if code not in (*INTERNAL_CODES, *retired)]
     for code, cells in rows:
         example, _, cause, remedy = map(str.strip, cells.split("|"))
         assert example.startswith("`"), code
