@@ -154,7 +154,7 @@ def test_the_counterexample_has_the_values_that_the_monitor_sees(tmp_path):
     step = PROTOCOLS["guard"]
     (found,) = review(*models(tmp_path, write(step(ROOM, f"assert {CLAIM}\n")), write(step(ROOM, "")))).weakenings
     assert found.text == "removed the assertion `assert self.used <= 3` of add"
-    assert found.details[0] == "in the monitors of add, only the base fails an assertion, for:"
+    assert found.details[0] == "in the assertions and ghost writes of add, only the base fails an assertion, for:"
     (seen,) = (line for line in found.details if "used after assignment 1" in line)
     assert int(seen.split()[-1]) > 3
 

@@ -163,7 +163,7 @@ class DetachedRun:
         if own is None or any(isinstance(part, ir.ProcessT | ir.ProtocolT) for part in walk_types([type_])):
             return own
         if f.variables:
-            raise unsupported_error(None, "a monitor reads an item of an unbounded collection")
+            raise unsupported_error(None, "an assertion or ghost write reads an item of an unbounded collection")
         return self._choices.replace(name, type_, own)
 
     def _see_next_write(self, f: SymbolicFrame, field: str) -> Value:

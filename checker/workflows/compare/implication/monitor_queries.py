@@ -103,7 +103,7 @@ def _compare_monitors(context: EncodingContext, step: StepPair, monitors: Monito
         differs = conj(is_watching, new.run.effects.enabled, any_of(difference.holds for difference in differences))
         # Beyond the types, code need not work. Within them, `compare_steps` has compared the errors.
         works = neg(disj(old.run.effects.failed, new.run.effects.failed))
-        apart = step._replace(title=f"the monitors of {step.title}")
+        apart = step._replace(title=f"the assertions and ghost writes of {step.title}")
         yield inputs.finish(conj(works, disj(*causes.values(), differs)), explain_step(apart, ref, causes, differences))
 
 
