@@ -75,7 +75,7 @@ def long_flag(row: Row) -> str:
 
 def table(rows: Iterable[Row]) -> str:
     """Render some options as a table."""
-    cells = ((f"`{usage}`", as_markdown(effect)) for usage, effect in rows)
+    cells = ((f"`{re.sub('INTEGER( RANGE)?', 'N', usage)}`", as_markdown(effect)) for usage, effect in rows)
     lines = (" | ".join(cell.replace("|", "\\|") for cell in row) for row in cells)
     return "| option | effect |\n|---|---|\n" + "".join(f"| {line} |\n" for line in lines)
 

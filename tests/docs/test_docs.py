@@ -123,7 +123,7 @@ def test_tables_of_options_are_current(page: str) -> None:
 def test_a_stale_table_of_options_is_rewritten() -> None:
     page = OPTIONS["written"]("<!-- options: bmc -->\n| `--gone` | |\n<!-- end of options -->")
     assert "--gone" not in page
-    assert "| `--seed INTEGER` | Random seed for the solver. Default: 0. |" in page
+    assert "| `--seed N` | Random seed for the solver. Default: 0. |" in page
     assert "`--strict`" in page.partition("also takes")[2]
 
 
