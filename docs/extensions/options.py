@@ -70,7 +70,8 @@ def read_help(name: str) -> dict[str, list[Row]]:
 
 def long_flag(row: Row) -> str:
     """Return the longest name of an option."""
-    return max(re.findall(r"-[a-z-]+", row[0]), key=len)
+    flags: list[str] = re.findall(r"-[a-z-]+", row[0])
+    return max(flags, key=len)
 
 
 def table(rows: Iterable[Row]) -> str:
