@@ -13,6 +13,7 @@ from quorate.checker.semantics import System
 from quorate.checker.semantics.properties import properties
 from quorate.models.language import Process, Protocol
 
+from .schemas import json_api
 from .taught import read_manual, taught_objects
 
 BUILT_BY_USERS = ("Limits", "Scale")
@@ -132,4 +133,4 @@ def read_snapshot(file):
     return {key: details for key, *details in (line.split("\t") for line in lines)}
 
 
-SECTIONS = {"python": python_api, "command-line": command_line_api, "catalog": catalog_api}
+SECTIONS = {"python": python_api, "command-line": command_line_api, "catalog": catalog_api, "json": json_api}

@@ -13,17 +13,22 @@ import re
 from quorate import models
 
 from ..manual import ROOT, read
+from .schemas import json_api
 
 PACKAGES = ("asyncio_node", "checker", "invariants", "logs", "models.black_box", "models.language", "testing", "traces")
 """The packages of the API reference. Any page may teach their names."""
 
 
 def read_manual():
-    """Return the pages for users: all but the internals, and the page that lists old names."""
+    """Return the pages for users: all but the internals, and the page that lists old names.
+
+    The manual links to the JSON Schemas, and says that results have their keys as attributes. Those keys count too.
+    """
     internals = re.findall(r"\]\(([\w/-]+\.md)\)", read("docs/index.md#Internals"))
     left_out = {ROOT / "docs" / name for name in (*internals, "compatibility.md")}
     pages = [ROOT / "README.md", *sorted((ROOT / "docs").rglob("*.md"))]
-    return [page.read_text() for page in pages if page not in left_out]
+    keys = " ".join(f"`{key}`" for keys in json_api().values() for key in keys)
+    return [*(page.read_text() for page in pages if page not in left_out), keys]
 
 
 def words_in_code(pages):

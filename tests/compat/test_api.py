@@ -13,7 +13,7 @@ def test_python_names_and_signatures_still_work():
     assert [key for key, details in stored.items() if not still_works(key, details)] == []
 
 
-@pytest.mark.parametrize("section", ["command-line", "catalog"])
+@pytest.mark.parametrize("section", ["command-line", "catalog", "json"])
 def test_nothing_is_removed(section):
     stored, current = read_snapshot(HERE / f"snapshot/{section}.tsv"), SECTIONS[section]()
     assert stored

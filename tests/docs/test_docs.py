@@ -22,11 +22,8 @@ from click.testing import CliRunner
 
 from quorate.checker.__main__ import main as entry_point
 from quorate.checker.cli import main
-from quorate.checker.core.results.proof import Proof
 from quorate.checker.loading.model import ModelSpec
 from quorate.checker.reporting.formats import REPORTS
-from quorate.checker.reporting.proof_json import as_data
-from quorate.checker.reporting.proof_text import ProofReport
 from quorate.checker.reporting.trace_files import FORMATS_BY_SUFFIX
 from quorate.checker.workflows.ci.values import KEYS
 from quorate.checker.workflows.explorer import ExplorerService
@@ -164,9 +161,10 @@ def test_renamed_action_is_updated_as_documented() -> None:
         assert_matches(expected, run(*command.split())[1])
 
 
-def test_result_keys_are_documented() -> None:
+def test_the_main_keys_of_a_result_exist() -> None:
     documented = documented_keys(f"{FORMATS}#The result as JSON")
-    assert sorted(documented) == sorted(json.loads(run("check", "die-hard", "--exactly", "--format", "json")[1]))
+    assert documented
+    assert set(documented) <= set(json.loads(run("check", "die-hard", "--exactly", "--format", "json")[1]))
 
 
 def test_trace_suffixes_are_documented() -> None:
@@ -180,22 +178,12 @@ def test_configuration_keys_are_documented() -> None:
     assert set(documented_keys("docs/configuration.md#Keys")) == set(KEYS)
 
 
-def test_comparison_keys_are_documented() -> None:
-    documented = documented_keys(f"{FORMATS}#The comparison as JSON")
-    assert documented == list(json.loads(run("compare", "die-hard", "die-hard", "--exactly", "--format", "json")[1]))
-
-
 def test_report_formats_are_documented() -> None:
     documented = documented_keys(f"{FORMATS}#Reports")
     option = next(param for param in subcommand("check").params if param.name == "reports")
     assert isinstance(option, click.Option)
     assert sorted(documented) == sorted(REPORTS)
     assert all(name in str(option.help) for name in REPORTS)
-
-
-def test_proof_keys_are_documented() -> None:
-    documented = documented_keys(f"{FORMATS}#The proof as JSON")
-    assert sorted(documented) == sorted(as_data(ProofReport(Proof("it", {}, (), (), (), 0.0))))
 
 
 def test_readme_has_install_command_and_ci_marker() -> None:
@@ -266,4 +254,5 @@ def test_script_keys_are_documented() -> None:
     schema = json.loads((ROOT / "traces/schema/script-2.json").read_text())
     documented = documented_keys(f"{FORMATS}#Scripts")
     step = schema["$defs"]["step"]
-    assert documented == [*step["required"], *(key for key in step["properties"] if key not in step["required"])]
+    assert documented == [key for key in step["properties"] if key not in step["required"]]
+    assert all("description" in step["properties"][key] for key in step["required"])

@@ -18,7 +18,8 @@ from quorate.checker.runtime.stop import INTERRUPTED, LimitExceeded, Stop
 from quorate.checker.strategies import unbounded_network
 from quorate.testing import assert_holds
 
-from ..manual import assert_matches, commands, documented_keys, run_example
+from ..compat.schemas import json_api
+from ..manual import assert_matches, commands, run_example
 from ..tiers import thin
 from . import large
 
@@ -195,7 +196,7 @@ def test_every_entry_point_shows_the_diagnosis(project, monkeypatch, entry_point
 
 def test_json_has_the_documented_keys(project):
     found = json.loads(quorate(f"check {LIMITED} --format json"))["diagnosis"]
-    assert list(found) == documented_keys("docs/formats.md#The diagnosis as JSON")[1:]
+    assert list(found) == json_api()["quorate.result/1.diagnosis"]
     symmetry = found["disabled"][0]
     assert (symmetry["name"], symmetry["file"]) == ("symmetry", "large.py")
     assert Path("large.py").read_text().splitlines()[symmetry["line"] - 1].endswith("# Ranked")
