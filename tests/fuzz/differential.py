@@ -1,4 +1,15 @@
-"""Compare single steps of one model under CPython, the native engine and the z3 encoding."""
+"""Compare single steps of one model under CPython, the native engine and the z3 encoding.
+
+The engines that are compared with CPython:
+
+- `native`: the native engine's kernels, interpreted, on eight random states;
+- `machine code`: the same kernels, also compiled with LLVM (every 20th program);
+- `ceiling`: one text of the kernels at two sets of run-time bounds, with room added after each overflow (every 4th);
+- `sparse`: the kernels with every set and dict in slots that must grow, also below a ceiling (every 8th);
+- `packed`: the kernels with every union and every record in a sequence packed, also into several words (every 8th);
+- `z3`: the bounded encoding, on four of the states;
+- `z3 unbounded`: the encoding of one process's action with unbounded integers, sequences and sets (every 4th).
+"""
 
 import sys
 import traceback

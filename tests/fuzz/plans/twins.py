@@ -41,7 +41,10 @@ def add_assertion(source, _):
 
 
 def write_literal(source, _):
-    """Write the default of a parameter in its place, where it is a capacity, a fault count or a number of symbols."""
+    """Write the default of a parameter in its place, where it is a capacity, a fault count or a number of symbols.
+
+    The twin may pass if its summary shows that bound and does not say *complete*.
+    """
     (model,) = classes(ast.parse(source), "Protocol")
     for field in fields(model):
         name, tree = field.target.id, ast.parse(source)

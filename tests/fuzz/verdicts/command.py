@@ -1,4 +1,9 @@
-"""A mode that runs the default `quorate check` as a user would, with its workers, and reads everything it writes."""
+"""A mode that runs the default `quorate check` as a user would, with its workers, and reads everything it writes.
+
+The exit status must match the verdict, and the oracle must confirm it. Each report must be well-formed and name the
+violation. The trace must replay, and export to each format but the client histories and `script`. No run may raise the
+number of faulty processes without a cluster.
+"""
 
 import json
 import os

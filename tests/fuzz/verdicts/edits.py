@@ -1,4 +1,8 @@
-"""The gate's proofs about edited steps, against the successors that the reference engine gives."""
+"""The gate's proofs about edited steps, against the successors that the reference engine gives.
+
+The edits are those of `mutate`, in both directions, and rewrites. After a green edit, no state may lack a successor
+that it had before, whether or not that state is reachable.
+"""
 
 import ast
 import json

@@ -1,6 +1,10 @@
 """The ways to get a verdict from the product.
 
 A mode takes a `Case` and bounds, raises `MismatchError` if the oracle refutes the verdict, and otherwise returns it.
+
+A wrong pass, a false alarm and a crash are failures in every mode. A mode's docstring says what else it requires. The
+prefix `native-` runs a mode in machine code, and `sparse-`, `packed-` and `wide-` do so with another layout. A seed
+runs only one of the modes that compile machine code.
 """
 
 import re
@@ -66,6 +70,7 @@ def _check(case, bounds, engine="reference", **options):
 
 
 def exactly(case, bounds, engine="reference"):
+    """Search at fixed bounds. The number of states must be the oracle's."""
     case.confirm_defaults()
     result = _check(case, bounds, engine)
     case.confirm_count(result)
@@ -73,6 +78,7 @@ def exactly(case, bounds, engine="reference"):
 
 
 def symmetry(case, bounds, engine="reference"):
+    """Search at fixed bounds with symmetry."""
     return _check(case, bounds, engine, symmetry=True).verdict.value
 
 
@@ -91,7 +97,10 @@ def sparse(mode, case, bounds):
 
 
 def packed(mode, case, bounds, is_wide=False):
-    """Run a mode with every union and every record in a sequence packed."""
+    """Run a mode with every union and every record in a sequence packed.
+
+    If `is_wide`, messages have several words, and states are packed by tables.
+    """
     with all_packed(is_wide=is_wide):
         return mode(case, bounds)
 
@@ -122,6 +131,7 @@ def _has_collections(case):
 
 
 def unbounded(case, bounds, engine="reference"):
+    """Search the unbounded network. Higher bounds on messages must not refute a pass."""
     result = _check(case, bounds, engine, any_messages=True)
     free = [name for name, value in result.parameters.items() if type(value) is not int]
     if result.verdict is Verdict.HOLDS and free:
@@ -196,7 +206,10 @@ def any_crashes(case, bounds, engine="reference"):
 
 
 def ceiling(case, bounds):
-    """Search at these bounds and at higher ones with machine code that reads them at run time."""
+    """Search at these bounds and at higher ones with machine code that reads them at run time.
+
+    Each number of states must be the oracle's.
+    """
     protocols = [case.model(**each) for each in (*islice(case.higher(bounds, case.numbers), 2), bounds)]
     program, limits = compile_model(case.model), Limits(states=2 * MAX_STATES)
     options = Options(limits, threads=1, ceiling=Ceiling(program, [each.parameters for each in protocols]))
@@ -208,7 +221,10 @@ def ceiling(case, bounds):
 
 
 def interned(case, bounds):
-    """Search on interned states, with and without symmetry. Only the first pass of a search uses them with it."""
+    """Search on interned states, with and without symmetry. Only the first pass of a search uses them with it.
+
+    The caches are tiny. The counts of states, steps and pruned steps must not change.
+    """
     limits = Limits() if case.truth(bounds).exhaustive else Limits(states=2 * MAX_STATES)
     for is_symmetric in (False, True)[: 1 + _has_groups(case)]:
         options = {"threads": 2, "limits": limits, "symmetry": is_symmetric}
@@ -262,18 +278,23 @@ def shrink(case, bounds):
 
 
 def recovery(case, bounds, any_messages=False):
+    """Check the recovery goals at fixed bounds. `recovery/claims.py` has the rules for their verdicts."""
     result = _check(case, bounds, recovery=True, any_messages=any_messages)
     return confirm_goals(case, result)
 
 
 def native_recovery(case, bounds):
+    """Check the recovery goals in machine code from the first state."""
     with patch.object(machine_code, "REFERENCE_WORK", 0):
         result = _check(case, bounds, "native", recovery=True, symmetry=len(case.source) % 2 == 0)
     return confirm_goals(case, result)
 
 
 def listed_recovery(case, bounds):
-    """Check the states of a listing, if the reference engine gets through them. Half of the traces are its paths."""
+    """Check the states of a listing, if the reference engine gets through them. Half of the traces are its paths.
+
+    The verdict and the number of start states must be those of the reference engine.
+    """
     expected = _check(case, bounds, recovery=True, any_messages=True)
     if expected.verdict is Verdict.INCONCLUSIVE:
         return expected.verdict.value
@@ -295,11 +316,17 @@ def automatic_recovery(case, _):
 
 
 def brief_automatic_recovery(case, bounds):
+    """Run `automatic_recovery` on the reference engine, with less work."""
     with brief_goal_checks():
         return automatic_recovery(case, bounds)
 
 
 def automatic(case, _):
+    """Run the default check, with lower limits for each run.
+
+    It must miss no violation within the printed bounds or in a dropped search. If it says *complete*, no higher bound
+    may add states.
+    """
     result = check_for(case.model(), recovery=False, threads=1)
     case.confirm(result)
     claims.confirm_claim(case, result)
@@ -316,7 +343,10 @@ def with_lean_bounds(case, bounds):
 
 
 def starved(case, _):
-    """Check with so little work that the declared bounds need overtime, or are too large even for that."""
+    """Check with so little work that the declared bounds need overtime, or are too large even for that.
+
+    There must be no violation at the lower bounds that are said to pass.
+    """
     seconds = STEP_SECONDS * len(case.truth({}).states) / 4
     with (
         patch.object(initial, "INITIAL_SECONDS", seconds),
@@ -372,6 +402,7 @@ def with_conjectures(case):
 
 
 def proof(case, bounds, *, any_size=False, infer=False, hinted=False):
+    """Prove the invariants. The oracle must find no violation with the lifted bounds raised by 1 or 2."""
     model, houdini = with_conjectures(case) if hinted else (case.model, ())
     groups = [name for name, size in case.sizes.items() if size > 1] + ["values"] * ("values" in case.numbers)
     sizes = groups if any_size else ()

@@ -1,4 +1,7 @@
-"""The claims about a shrunk counterexample: its length, the bounds that it requires, and the notes on its steps."""
+"""The claims about a shrunk counterexample: its length, the bounds that it requires, and the notes on its steps.
+
+There must be no violation below a bound that it `requires`, no shorter trace if it is `shortest`, and no untrue note.
+"""
 
 from unittest.mock import patch
 

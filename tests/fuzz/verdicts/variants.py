@@ -1,4 +1,8 @@
-"""Changes to a model's source that keep its meaning: other names, code moved into helpers, and twins."""
+"""Changes to a model's source that keep its meaning: other names, code moved into helpers, and twins.
+
+The variant `renamed` gives members and variables names that quorate exports or uses. `moved` puts code into a method, a
+static method, a function or a nested function. Neither may change the verdict.
+"""
 
 import ast
 import builtins

@@ -1,4 +1,7 @@
-"""Models with one trap for automatic bounds, a waiver or an expected violation."""
+"""Models with one trap for automatic bounds, a waiver or an expected violation.
+
+Examples are a parameter that steps compute with, and a second assertion.
+"""
 
 from ..models import behaviours, properties
 from ..models.draft import Draft, Step, function

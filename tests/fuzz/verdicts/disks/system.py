@@ -1,4 +1,8 @@
-"""The oracle for a split model. Nothing but a crash of the same process can happen between two parts of a step."""
+"""The oracle for a split model. Nothing but a crash of the same process can happen between two parts of a step.
+
+That crash may lose any of the last part's messages, or on a `Fifo` the last ones to each peer. Its disconnects stay in
+effect. Verdicts and state counts must match in every mode.
+"""
 
 from functools import cached_property
 from itertools import compress, product

@@ -35,6 +35,7 @@ def on_twins(command, case, _):
 
 
 def exactly(case, engine="reference"):
+    """Check at fixed bounds. There must be no `beyond` line if a pruned step is a violation."""
     options = {"exactly": True, "engine": engine, "threads": 1, "recovery": bool(case.goals)}
     return case.judge(lambda protocol: check(protocol, **options))
 
@@ -61,7 +62,10 @@ def proof(case):
 
 
 def replayed(case, _):
-    """Find the slip with wide types, and replay its trace on the slip and on the correct twin, with their own."""
+    """Find the slip with wide types, and replay its trace on the slip and on the correct twin, with their own.
+
+    The slip must not be *fixed* or *stale*, and the twin must not be *reproduced* or *inconclusive*.
+    """
     correct, slip = case.twins
     if slip.broken_bounds is None:
         return "no bug"

@@ -1,4 +1,8 @@
-"""Replicated logs with granted rounds, in several styles. A fault begins at a given round."""
+"""Replicated logs with granted rounds, in several styles. A fault begins at a given round.
+
+That round may be one that no search or sample reaches. The oracle cannot get that far, so each model says whether it
+has a fault, and must then not be proved.
+"""
 
 from random import Random
 

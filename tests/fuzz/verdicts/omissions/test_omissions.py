@@ -1,4 +1,7 @@
-"""No broken model is proved by leaving code out. The oracle visits every state at several bounds."""
+"""No broken model is proved by leaving code out. The oracle visits every state at several bounds.
+
+The solver is asked alone, since the searches around a proof would hide a fault.
+"""
 
 from collections import Counter
 from contextlib import suppress

@@ -1,4 +1,17 @@
-"""Whether the reachable states of a model recover, with some of its bounds raised."""
+"""Whether the reachable states of a model recover, with some of its bounds raised.
+
+- The trace of a reachable state is replayed at the raised bounds. If one of its steps is disabled there, the state says
+  nothing.
+- A state recovers if one sequence of steps leads to the goal both with the bounds raised by 3 and with them raised by
+  6, so reaching a bound enables no step. A pass may also rely on 6 and 9.
+- A process that is down loses its volatile fields, after `when` has seen them. The goal and the timer rule see defaults
+  in the other fields too, except those that differ from the default in some initial state.
+- The senders of a process are the other live processes with an enabled action that sends to it.
+- A literal range blocks a step, unless it is that of a ghost field.
+
+The oracle gives up a search after 250 states, or 2,000 at 6 and 9. It therefore cannot confirm a stuck state from which
+resends fill a network forever.
+"""
 
 import re
 from functools import cache

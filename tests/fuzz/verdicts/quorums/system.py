@@ -1,4 +1,8 @@
-"""Oracles in which a process reads an explicit inbox, and a Byzantine process sends explicit lies."""
+"""Oracles in which a process reads an explicit inbox, and a Byzantine process sends explicit lies.
+
+Each step is tried with every inbox. A lie reaches a handler if it fits the annotation of the sender, or if the liar's
+class sends that message there. A faulty process forwards the signed messages that it got to any process.
+"""
 
 from functools import cache, cached_property
 from itertools import combinations, product

@@ -1,4 +1,16 @@
-"""Hold the verdict on a recovery goal to what it claims."""
+"""Hold the verdict on a recovery goal to what it claims.
+
+- *Stuck* is wrong if all states recover with every bound raised or, if the goal has `headroom`, with those that it
+  names and those that prune a step.
+- A pass is wrong if some state is stuck with every bound raised, and also with only those in `headroom` and those that
+  prune a step.
+- A pass with a timer rule is wrong if some state is stuck with every bound raised. A bound that an accepted open run
+  names may stay as it is, unless it is in `headroom` or prunes a step.
+- An inconclusive result with open runs is wrong if the pass that accepting them gives is wrong.
+- A pass for any number of messages must hold with room for two more, or with the `capacity` that the result names.
+- Bounds must not be skipped for a literal range if a state is stuck there without literal ranges too, or if all states
+  recover with them.
+"""
 
 import re
 from itertools import combinations

@@ -1,4 +1,7 @@
-"""A pass must agree with the integer clock, and a counterexample must be a run at the times that it states."""
+"""A pass must agree with the integer clock, and a counterexample must be a run at the times that it states.
+
+The integer clock has three ticks to the unit. That misses some real runs, so it only refutes passes.
+"""
 
 from fractions import Fraction
 from itertools import pairwise

@@ -1,4 +1,7 @@
-"""Compare the steps of a model with those for which Z3 finds real times, along random runs."""
+"""Compare the steps of a model with those for which Z3 finds real times, along random runs.
+
+The product must allow each step that has real times. Its exact variant and the times of its traces must allow no other.
+"""
 
 from collections import Counter
 from random import Random

@@ -1,4 +1,8 @@
-"""Generate a correct model with a slip and an edit, as the versions of one source."""
+"""Generate a correct model with a slip and an edit, as the versions of one source.
+
+The docstring of a model names the choices that were made. The oracle confirms each slip on plain values, at the size
+that the generator names. No slip needs a smaller cluster, which a pass does not cover.
+"""
 
 import re
 from random import Random

@@ -1,6 +1,9 @@
 """A total of at most `limit` units. The step that raises it has no guard: an earlier step or another process decides.
 
 Each slip lets that decision go out of date, or lets it count for more than it should.
+
+An earlier test goes stale, each worker spends the whole limit, a second path skips the test, two processes enforce the
+limit alone, a message is repeated, or a crash resets the quota.
 """
 
 from typing import NamedTuple

@@ -1,6 +1,8 @@
 """A protocol that is right at its declared size. Its slip shows only in a larger cluster.
 
 `@fits` may admit that size or exclude it. In the latter case the slip is no bug.
+
+The slip is a quorum, a literal range or a Byzantine threshold that is wrong with four or five nodes.
 """
 
 from typing import NamedTuple
