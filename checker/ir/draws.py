@@ -9,6 +9,9 @@ at a false guard, only the values with which it was compared can give a step.
 
 Trying a value too many costs time, and one too few hides a step. An error before the guard is such a step, so the
 analysis gives up at each operation that might fail, and at each that it does not know.
+
+The guard may be any test that is false for a value that is not stored, such as `any(x == m for x in self.queue)` or `m
+in self.inbox[m.to]`. A small type without a set inside is tried whole.
 """
 
 from __future__ import annotations

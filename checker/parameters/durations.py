@@ -2,6 +2,10 @@
 
 In `Timer(10 * self.term)`, a higher bound on terms gives a larger instance of the same design. In
 `Timer(min(self.wanted, self.longest))`, a higher `longest` gives another design.
+
+The range of an argument that becomes a duration limits a duration too. The bound of `term` counts as that of a counter
+if terms are also compared with each other, or if nothing tests the timer. So does the bound of `attempts` in `Timer(2 *
+self.attempts)`, if attempts count up by one, and only their range or a `require` limits them.
 """
 
 from __future__ import annotations

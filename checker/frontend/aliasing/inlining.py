@@ -1,4 +1,8 @@
-"""Inline a helper that changes its caller's collection in place, because a function of the IR receives only values."""
+"""Inline a helper that changes its caller's collection in place, because a function of the IR receives only values.
+
+The helper must be a nested function or be in the same file, and must not return from a loop. Its call must be a
+statement, or be assigned to a variable.
+"""
 
 from __future__ import annotations
 

@@ -3,6 +3,9 @@
 A link is the fact that a variable holds the object at a path. It is kept with the narrowing facts, so it ends when the
 variable, the root of the path or one of its indices is assigned. The alias analysis checks the redirected code, and
 rejects a change through a variable that has lost its link.
+
+The variable of a loop over a list, `enumerate`, `values()` or `items()` is linked to the current item, if the loop
+changes the collection in no other way.
 """
 
 from __future__ import annotations

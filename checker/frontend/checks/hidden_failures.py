@@ -8,6 +8,11 @@ An iteration that evaluates every item fails in just those cases, and treats all
 That needs each item to be the first in some order. Two nested iterations over one cluster start with the same member,
 so evaluating every pair could fail where the model never does. Such code is left as it is, and turns symmetry off.
 A doubt must end there too: it only costs states.
+
+Nor can each item be the first in a domain of records or sets, in the members of several clusters, or in `permutations`
+and `combinations` of members. Two nested clauses of `any` or `all` do keep symmetry if the inner one starts with `if
+a.id != b.id`, or if each operation that may fail reads one variable and is always evaluated, as in `a.log[-1] <=
+b.log[-1]`.
 """
 
 from __future__ import annotations

@@ -1,4 +1,8 @@
-"""Decide whether code treats the items of a tuple alike, by comparing normal forms."""
+"""Decide whether code treats the items of a tuple alike, by comparing normal forms.
+
+The order that `combinations` gives those items then does not count. That is recognised in `any`, `all`, `sum`, `min`,
+`max`, a set comprehension, and a loop that changes nothing outside itself.
+"""
 
 from __future__ import annotations
 

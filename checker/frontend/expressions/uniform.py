@@ -1,6 +1,10 @@
 """Translate `every(item)` inside a value, as a comprehension over the keys of the expected type.
 
 CPython must take the same keys, so each one is noted for `language.filling`.
+
+A type is expected in a field or a part of one, in a field of a record or message or its default, in an annotated
+variable, parameter or result, and in a comparison with a map. It is also expected in an item of one of these, as in
+`(term, every(0))` and `every(every(0))`.
 """
 
 from __future__ import annotations

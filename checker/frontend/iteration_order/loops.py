@@ -1,4 +1,15 @@
-"""Find the statements that make a loop depend on its iteration order."""
+"""Find the statements that make a loop depend on its iteration order.
+
+A loop is independent of its order if each iteration, including its helpers, does only the following:
+
+- It reads, tests and updates its own entries or members: `self.rows |= {a: self.rows[a] | {b: 0}}`, `require(Ping(a)
+  not in self.inbox[b])`. A key or member is its own if it holds the whole loop item, always in the same position. It
+  may be a tuple or record, come from a variable or a helper, and be at any depth of a collection.
+- It accumulates into a variable with one operator and does not read it otherwise: a sum, a union, `and`, `or`, `max`,
+  `if x > best: best = x`, `if best is None or x > best: best = x`, or the assignment of one constant.
+- It accumulates in that way into entries of a dict, which all start from one constant: `groups.setdefault(v,
+  set()).add(k)`.
+"""
 
 from __future__ import annotations
 
