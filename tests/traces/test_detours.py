@@ -3,7 +3,9 @@
 import pytest
 
 from quorate.checker import check, replay
+from quorate.checker.semantics import System
 from quorate.traces import Replay
+from quorate.traces import replay as follow
 from quorate.traces.replaying.verify import verify
 
 from ..codegen.lower.harness import load
@@ -130,3 +132,21 @@ def test_renamed_keys_of_a_dict_do_not_hide_a_weaker_property(tmp_path):
     trace = save(model(tmp_path, BUG, *keyed)())
     weaker = model(tmp_path, BUG, *keyed, ("boss", "chief"), ("<= 1", "<= 2"))
     assert replay(trace, weaker).outcome is Replay.STALE
+
+
+@pytest.mark.parametrize(
+    ("old", "new"), [('{"a": False}', '{"a": False, "b": False}'), ('{"a": False, "b": False}', '{"a": False}')]
+)
+def test_a_dict_that_has_gained_or_lost_a_key_does_not_hide_the_bug(tmp_path, old, new):
+    def keyed(initial):
+        return [
+            ("import Annotated", "import Annotated, Literal"),
+            ("class Grant:\n    pass", 'class Grant:\n    seen: dict[Literal["a", "b"], bool]'),
+            ("Grant())", "Grant(self.seen))"),
+            ("    stands: bool", f'    seen: dict[Literal["a", "b"], bool] = durable({initial})\n    stands: bool'),
+            ("self.stands = self.has_voted = True", 'self.stands = self.has_voted = True; self.seen["a"] = True'),
+        ]
+
+    trace = save(model(tmp_path, BUG, *keyed(old))())
+    today = model(tmp_path, BUG, *keyed(new), *waiting(1))
+    assert follow(trace, System(today()), detours=True).outcome is Replay.REPRODUCED

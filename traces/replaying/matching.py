@@ -29,7 +29,7 @@ from ..stored.steps import (
     make_message_step,
 )
 from ..stored.values import decode, get_record_fields, matches_domain
-from .similarity import describe_missing_name, find_closest_message, has_value
+from .similarity import describe_missing_name, find_closest_message, may_have_value
 
 
 class StepDisabled(Exception):
@@ -215,7 +215,7 @@ def _find_matching_messages(system: System, state: State, recorded: Any) -> dict
     available = _list_forgeries(system, state, recorded) or system.network_semantics.contents(state.network)
     under_way = {e: encode_envelope(system, e) for e in available}
     same = {e: encoded for e, encoded in under_way.items() if encoded == recorded}
-    return same or {e: encoded for e, encoded in under_way.items() if has_value(recorded, encoded)}
+    return same or {e: encoded for e, encoded in under_way.items() if may_have_value(recorded, encoded)}
 
 
 def _list_forgeries(system: System, state: State, recorded: dict[str, Any]) -> list[Envelope]:

@@ -40,7 +40,7 @@ from .matching import (
 )
 from .moved_cuts import MAX_PLACEMENTS, Placement, list_placements
 from .outcome import Replay, Replayed, stale
-from .similarity import describe_differences, describe_missing_name, has_value
+from .similarity import describe_differences, describe_missing_name, may_have_value
 from .unchanged import compare_with_recording
 from .verify import retake
 from .violations import ExpectedViolation, InductionHypothesis, explained
@@ -370,7 +370,7 @@ class _Replayer:
         now = encode_state(self._system, state)
         # A model records sent messages only if a property reads them.
         both = {"ever_sent"} if recorded["state"]["ever_sent"] and now["ever_sent"] else set()
-        return all(has_value(recorded["state"][part], now[part]) for part in (now.keys() - {"ever_sent"}) | both)
+        return all(may_have_value(recorded["state"][part], now[part]) for part in (now.keys() - {"ever_sent"}) | both)
 
     def _build_result(self, outcome: Replay, number: int, reason: str = "") -> Replayed:
         # Other objections show only that these steps are no counterexample, which a change need not have caused.

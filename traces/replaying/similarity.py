@@ -31,19 +31,27 @@ def has_value(recorded: Json, now: Json, *, under_any_names: bool = False) -> bo
     return not count_differences(recorded, now, under_any_names=under_any_names)
 
 
-def count_differences(recorded: Json, now: Json, *, under_any_names: bool = False) -> int:
+def may_have_value(recorded: Json, now: Json) -> bool:
+    """Return the same, but allow a dict to have gained or lost keys.
+
+    A replay asks this, since each step that it fails to recognise brings it closer to calling the bug fixed.
+    """
+    return not count_differences(recorded, now, with_keys=False)
+
+
+def count_differences(recorded: Json, now: Json, *, with_keys: bool = True, under_any_names: bool = False) -> int:
     """Count the parts in which a value from `encode` differs from a recorded one.
 
-    A field that only one of them has does not count, but a key of a dict does. Nor does the order of a set, which
-    follows today's names. `under_any_names` is for a value of another recording, whose model may have been rewritten:
-    any name may have changed, any list may be a set, and values of different types cannot be compared.
+    A field that only one of them has does not count, and nor does the order of a set, which follows today's names. Such
+    a key of a dict counts `with_keys`. `under_any_names` is for a value of another recording, whose model may have been
+    rewritten: any name may have changed, any list may be a set, and values of different types cannot be compared.
     """
     if recorded == now:
         return 0
-    count = partial(count_differences, under_any_names=under_any_names)
+    count = partial(count_differences, with_keys=with_keys, under_any_names=under_any_names)
     if isinstance(recorded, dict) and isinstance(now, dict):
         differences = sum(count(recorded[name], now[name]) for name in recorded.keys() & declared_only(now))
-        if isinstance(now, EncodedDict) and not under_any_names:
+        if isinstance(now, EncodedDict) and with_keys and not under_any_names:
             differences += len(recorded.keys() ^ now.keys())
         return differences
     if isinstance(recorded, list) and isinstance(now, list):
@@ -92,11 +100,11 @@ def describe_differences(recorded: dict[str, Any], now: dict[str, Any]) -> Itera
     for owner, fields in fields_by_owner(now).items():
         old = fields_by_owner(recorded).get(owner, {})
         for name in declared_only(fields):
-            if name in old and not has_value(old[name], fields[name]):
+            if name in old and not may_have_value(old[name], fields[name]):
                 path = f"{owner}.{name}" if owner else name
                 was = in_form_of(old[name], fields[name])
                 yield f"{path} is {format_encoded(fields[name])}, not {format_encoded(was)}"
-    yield from (words for part, words in _REST.items() if not has_value(recorded[part], now[part]))
+    yield from (words for part, words in _REST.items() if not may_have_value(recorded[part], now[part]))
 
 
 _REST = {

@@ -12,7 +12,7 @@ from ...checker.semantics.timers.timing import declared_only
 from ..moments import Moment
 from ..stored.states import encode_envelope, encode_state, fields_by_owner
 from ..stored.steps import RecordedStep, encode_step, identify_faults, list_messages
-from .similarity import count_differences, has_value, measure_distance
+from .similarity import count_differences, has_value, may_have_value, measure_distance
 
 Moments = tuple[Moment, ...]
 
@@ -41,6 +41,7 @@ class Difference(NamedTuple):
         altered: The missing effects for which they set the field, or send the message, with another value.
         extra_fields: The extra effects that are changes of fields.
         has_all: Whether they make at least the recorded changes and messages, and change no other process.
+            Like `extra_fields`, it ignores the keys that a dict has gained or lost.
     """
 
     found: int
@@ -119,7 +120,7 @@ class Target:
         # History methods count added steps too.
         has_shared = self._has_shared and not (len(moments) > 1 and self.recorded["process"])
         found, missing, altered = 0, 0, 0
-        extra_owners = []
+        extra, has_fields, extra_owners = 0, True, []
         for key, value in self._new.items():
             owner = key[0]
             if key not in now or not (owner or has_shared):
@@ -130,20 +131,24 @@ class Target:
             elif is_written:
                 missing += 1
                 altered += key in self._old and not has_value(self._old[key], now[key])
+                has_fields = has_fields and may_have_value(value, now[key])
             elif now[key] != self._start[key]:
-                extra_owners.append(owner)
+                extra += 1
+                if not may_have_value(value, now[key]):
+                    extra_owners.append(owner)
         has_crash = self.recorded["kind"] == Kind.CRASH.value or "crash" in self.recorded
         if has_crash and not any(moment.step.is_crash for moment in moments):
             missing += 1
+            has_fields = False
         is_contained = set(extra_owners) <= {self.recorded["process"] or ""}
         messages = self.compare_messages(moments)
         return Difference(
             found + messages.found,
             missing + messages.missing,
-            len(extra_owners) + messages.extra,
+            extra + messages.extra,
             altered + messages.altered,
             len(extra_owners),
-            not missing and is_contained and messages.has_all,
+            has_fields and is_contained and messages.has_all,
         )
 
     def compare_messages(self, moments: Moments) -> Difference:
@@ -152,7 +157,7 @@ class Target:
         if self.system.nodes:  # a body is opaque, and may have been renamed or encoded differently
             wanted = [{"src": message["src"], "dst": message["dst"]} for message in wanted]
         sent = [encode_envelope(self.system, envelope) for moment in moments for envelope in moment.sent]
-        has_all = all(any(has_value(message, other) for other in sent) for message in wanted)
+        has_all = all(any(may_have_value(message, other) for other in sent) for message in wanted)
         missing = _remove_matches(wanted, sent)
         untouched = _remove_matches([{**message, "fields": {}} for message in missing], sent)
         extra = sum(map(self.vocabulary.knows, sent))
@@ -163,7 +168,7 @@ class Target:
         if end is None or self.recorded["state"] is None:
             return 0
         now = encode_state(self.system, end)
-        return sum(not has_value(self.recorded["state"][part], now[part]) for part in ("network", "faults"))
+        return sum(not may_have_value(self.recorded["state"][part], now[part]) for part in ("network", "faults"))
 
     def list_other_changes(self, stand_in: StandIn) -> list[tuple[str, str]]:
         """Return the changed fields that the recording does not have, each with its process."""

@@ -16,7 +16,7 @@ from ....traces import replay as follow
 from ....traces.display.encoded_values import format_envelope, is_reset
 from ....traces.errors import TraceError
 from ....traces.replaying.matching import StepDisabled, match_step
-from ....traces.replaying.similarity import has_value
+from ....traces.replaying.similarity import may_have_value
 from ....traces.stored.states import encode_sent, encode_state
 from ....traces.stored.steps import RecordedStep
 from ...semantics import Cut, Kind, Outcome, State, StepFailed, System
@@ -74,7 +74,7 @@ def _take(system: System, state: State | None, recorded: RecordedStep) -> Outcom
 
 def _has_recorded_fields(system: System, state: State, recorded: RecordedStep) -> bool:
     now = encode_state(system, state._replace(network=system.network_semantics.empty()))
-    return recorded["state"] is not None and has_value(recorded["state"]["processes"], now["processes"])
+    return recorded["state"] is not None and may_have_value(recorded["state"]["processes"], now["processes"])
 
 
 def _by_channel(messages: list[Any]) -> dict[Channel, list[Any]]:
