@@ -17,6 +17,7 @@ from quorate.checker.runtime.stop import Stop
 from quorate.models.language import Cluster, Process, Protocol, cluster, restart, volatile
 from quorate.models.raft import Raft, RequestVote, Server
 
+from ..manual import FILES
 from ..tiers import thin
 
 CANDIDATE = """\
@@ -230,3 +231,30 @@ def test_imported_but_unused_process_class_is_an_error(candidate: Callable[..., 
     with pytest.raises(ModelErrors, match=r"Cluster\[Timid\]") as raised:
         check_unused(program)
     assert raised.value.code == "not-in-the-model"
+
+
+OWN_PROPERTY = "def log_matching(p: Raft) -> bool:\n    return False\n\n\n"
+
+
+def test_a_definition_that_a_later_import_replaces_is_an_error(candidate):
+    model = candidate("class HastyServer", f"{OWN_PROPERTY}from quorate.invariants import *\n\n\nclass HastyServer")
+    with pytest.raises(ModelErrors, match="the import on line 11 replaces log_matching"):
+        check_unused(compile_model(model))
+
+
+def test_a_definition_after_the_import_may_have_a_bundled_name(candidate):
+    model = candidate("class HastyServer", f"from quorate.invariants import *\n\n\n{OWN_PROPERTY}class HastyServer")
+    assert check_unused(compile_model(model)) == ()
+
+
+@pytest.mark.parametrize("name", ["fail", "time_out"])
+def test_a_method_that_the_recorded_client_hides_is_an_error(tmp_path, name):
+    helper = f"class Impatient(Process):\n    def {name}(self) -> None:\n        pass\n\n\n"
+    file = tmp_path / "store.py"
+    file.write_text(
+        FILES["kv.py"].replace(
+            "class Client(RecordedClient[Value, Key]", f"{helper}class Client(RecordedClient[Value, Key], Impatient"
+        )
+    )
+    with pytest.raises(ModelErrors, match=f"Client gets {name} from quorate, and not from Impatient"):
+        check_unused(compile_model(load(str(file)).model))

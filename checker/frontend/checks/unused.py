@@ -9,6 +9,7 @@ from collections.abc import Iterable, Iterator
 from contextlib import suppress
 from dataclasses import dataclass, is_dataclass
 from functools import cached_property, lru_cache
+from itertools import combinations
 from types import FunctionType
 
 from ....models.language import ModelError, Process, Protocol
@@ -21,7 +22,7 @@ from ....models.language.fields import FieldDeclaration, ParameterDescriptor
 from ....models.language.hints import own_attributes
 from ....models.language.memo import once_per_check, unchanging_models
 from ....models.language.needs import needs_of
-from ....models.language.origins import Origin, origin_of, origin_of_module
+from ....models.language.origins import Origin, is_bundled, origin_of, origin_of_module
 from ....models.language.proofs import is_saved, source_of_members
 from ....models.language.protocol import cluster_classes, source_class
 from ....models.language.recovery import recovery_functions
@@ -53,7 +54,7 @@ def check_unused(program: ir.Program) -> tuple[Diagnostic, ...]:
     """
     require_roles(program.cls)  # its error says more about such a method
     search = _UnusedFinder(program)
-    unused = [*search.classes(), *search.misplaced(), *search.attributes()]
+    unused = [*search.classes(), *search.misplaced(), *search.replaced(), *search.hidden(), *search.attributes()]
     errors = [definition.to_error() for definition in unused if definition.is_error]
     if errors:
         raise ModelErrors(errors)
@@ -133,6 +134,35 @@ class _UnusedFinder:
                     what = f"{function.__qualname__} belongs to no protocol or process"
                     advice = f"move it into one of those classes {_EXPORT_ADVICE}"
                     yield _UnusedDefinition(function.__qualname__, place, what, advice, is_error=True)
+
+    def replaced(self) -> Iterator[_UnusedDefinition]:
+        """Yield the functions and classes that a later `import *` has replaced by quorate's own of that name."""
+        user_classes = (base for cls in self._classes for base in cls.__mro__ if issubclass(base, _ROOTS))
+        modules = {base.__module__: base for base in user_classes if origin_of(base) is Origin.USER}
+        for module, cls in modules.items():
+            file, values = self._sources.file(cls), vars(sys.modules[module])
+            defined: dict[str, ast.stmt] = {}
+            for node in self._sources.tree(file).body:
+                if isinstance(node, ast.FunctionDef | ast.ClassDef):
+                    defined[node.name] = node
+                elif isinstance(node, ast.ImportFrom) and node.names[0].name == "*":
+                    for name in [name for name in defined if _is_bundled_as(values.get(name), name)]:
+                        place = ir.Place(file, defined.pop(name).lineno)
+                        what = f"the import on line {node.lineno} replaces {name}"
+                        yield _UnusedDefinition(name, place, what, "put that import first", is_error=True)
+
+    def hidden(self) -> Iterator[_UnusedDefinition]:
+        """Yield the user's methods that a base class for recorded clients hides, because it comes first."""
+        for cls in self._classes:
+            for earlier, later in combinations(cls.__mro__, 2):
+                if origin_of(earlier) is not Origin.INVARIANT or origin_of(later) is not Origin.USER:
+                    continue
+                for name, method in own_attributes(later).items():
+                    is_first = name in vars(earlier) and getattr(cls, name) is vars(earlier)[name]
+                    if is_first and isinstance(method, FunctionType) and (place := place_of(method)):
+                        what = f"{cls.__name__} gets {name} from quorate, and not from {later.__name__}"
+                        advice = f"rename it, or put {later.__name__} first among the bases"
+                        yield _UnusedDefinition(name, place, what, advice, is_error=True)
 
     def _imported(self) -> Iterator[type[Process]]:
         """Yield the non-bundled process classes that the module imports but never refers to."""
@@ -305,3 +335,7 @@ def _referenced_names(node: ast.AST) -> Iterable[object]:
         case ast.Constant(value=value):
             return (value,)
     return ()
+
+
+def _is_bundled_as(value: object, name: str) -> bool:
+    return getattr(value, "__name__", None) == name and is_bundled(value)
