@@ -56,5 +56,11 @@ class Register(ClientHistory[Client]):
 
     @history
     def watch_clients(self, before: Register) -> None:
-        """Fail if a change sets `busy` by itself, since the history would then lack that operation or its answer."""
-        assert all(client.busy == client._recorded_is_pending for client in self.clients), "call begin and end"
+        """Fail if a client's fields tell of another operation or answer than the history, which is what is checked."""
+        for old, client in zip(before.clients, self.clients, strict=True):
+            assert client.busy == client._recorded_is_pending, "call begin and end"
+            if client.busy and not old.busy:
+                assert client.writes == client._recorded_is_write, "do not change writes after begin"
+                assert not client.writes or client.value == client._recorded_value, "do not change value after begin"
+            elif old.busy and not client.busy and not client._recorded_is_write:
+                assert client.value == client._recorded_result, "set the value of a read before end"

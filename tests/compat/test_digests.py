@@ -33,9 +33,9 @@ def test_a_lookup_that_some_order_skips_has_a_new_meaning_and_so_a_new_digest(tm
 
 
 BUNDLED = {
-    "registers.abd:ABD": "115a4dcb88e91e9227fe54b3cdca31ee",
+    "registers.abd:ABD": "988139919b14328bc86f84d8d304a048",
     "classic.alternating_bit:AlternatingBit": "f1fff2dba616f36374d1b84038dc9e45",
-    "registers.chain:Chain": "edcbbf12ba17389d89dba5ac1b0f5f49",
+    "registers.chain:Chain": "1807cf0d17f00f9ecc5dbed5cc756c53",
     "classic.chang_roberts:ChangRoberts": "9d078f35ce347ada27011029e0a007d2",
     "raft.check_quorum:CheckQuorumRaft": "6817ddfe6366b932832938dc00b1d0f4",
     "raft.clients:ClientsRaft": "8d5a3c9a45a12de653ab27c34bc6c534",
