@@ -64,7 +64,7 @@ def resolve(key):
 
 
 def still_works(key, old):
-    """Return whether a Python name of the stored API can be used as before, also through a deprecated alias."""
+    """Return whether a Python name of the stored API can be used as before."""
     try:
         if "<" in key:
             derived, base = map(resolve, key.split("<"))

@@ -78,7 +78,7 @@ def check_any_operations(evidence: Evidence) -> Iterator[Remark]:
         yield Doubt(f"{found.reason} in the search for any number of operations", StopReason.MEMORY)
     else:
         is_large = found is not None and not found.violations
-        reason = "too large for this check" if is_large else "a monitor cannot follow this model"
+        reason = "too large for this check" if is_large else "this model allows no such search"
         omission = f"a search for any number of operations ({reason})"
         yield replace(coverage, left_out=(*coverage.left_out, omission))
 
