@@ -16,11 +16,16 @@ from ..models.language import (
     has_lost_writes,
     vacuous_unless,
 )
+from ..models.language.optional_methods import if_defined
 from .elections import Elects
+from .members import all_have_entries, describe_log, entries_of, length_of, share_prefix, term_of  # noqa: F401  # for explanations
 
 
 class Keeps(Member, typing.Protocol):
-    """A process with a log. Each entry has the `term` in which it was created."""
+    """A process with a log. Each entry has the `term` in which it was created.
+
+    A process that keeps entries elsewhere, or only their terms, also defines `logged_entries` or `logged_terms`.
+    """
 
     @property
     def log(self) -> tuple[Any, ...]:
@@ -92,19 +97,19 @@ class StoresCommits(RemembersCommits, typing.Protocol):
 
 
 def _logs_share_a_term(p: Has[Keeps]) -> bool:
-    return any(
-        mine.term == theirs.term
+    return all_have_entries(p) and any(
+        term_of(one, index) == term_of(other, index)
         for one in p.members
         for other in p.members
         if one.id != other.id
-        for mine, theirs in zip(one.log, other.log, strict=False)
+        for index in range(min(length_of(one), length_of(other)))
     )
 
 
 @vacuous_unless(_logs_share_a_term)
 @explanation(
-    "{one} and {other} both have term {one.log[index].term} at index {index + 1}, but their logs up to there are "
-    "{one.log[: index + 1]} and {other.log[: index + 1]}"
+    "{one} and {other} both have term {term_of(one, index)} at index {index + 1}, but their logs up to there are "
+    "{describe_log(one)[: index + 1]} and {describe_log(other)[: index + 1]}"
 )
 def log_matching(p: Has[Keeps]) -> bool:
     """If two logs have an entry with the same index and term, they are the same up to that entry.
@@ -113,23 +118,23 @@ def log_matching(p: Has[Keeps]) -> bool:
     model with at least two client values.
     """
     return all(
-        one.log[: index + 1] == other.log[: index + 1]
+        share_prefix(one, other, index + 1)
         for one in p.members
         for other in p.members
-        for index in range(min(len(one.log), len(other.log)))
-        if one.log[index].term == other.log[index].term
+        for index in range(min(length_of(one), length_of(other)))
+        if term_of(one, index) == term_of(other, index)
     )
 
 
-def _log_entry_exists(p: Has[Leads]) -> bool:
-    return any(len(process.log) > 0 for process in p.members)
+def _every_log_has_an_entry(p: Has[Leads]) -> bool:
+    return all_have_entries(p)
 
 
 @design_rule
-@vacuous_unless(_log_entry_exists)
+@vacuous_unless(_every_log_has_an_entry)
 @explanation(
-    "{process} is in term {process.epoch()}, but has an entry from term {entry.term}",
-    "the log of {process} has term {process.log[index].term} after term {process.log[index - 1].term}",
+    "{process} is in term {process.epoch()}, but has an entry from term {term_of(process, position)}",
+    "the log of {process} has term {term_of(process, index)} after term {term_of(process, index - 1)}",
 )
 def log_terms(p: Has[Leads]) -> bool:
     """The terms in a log never decrease, and none is later than the process's own.
@@ -137,10 +142,12 @@ def log_terms(p: Has[Leads]) -> bool:
     A conjunct of the proofs of Raft (Ongaro, "Consensus: Bridging Theory and Practice", 2014, appendix B).
     """
     return all(
-        process.log[index - 1].term <= process.log[index].term
+        term_of(process, index - 1) <= term_of(process, index)
         for process in p.members
-        for index in range(1, len(process.log))
-    ) and all(entry.term <= process.epoch() for process in p.members for entry in process.log)
+        for index in range(1, length_of(process))
+    ) and all(
+        term_of(process, position) <= process.epoch() for process in p.members for position in range(length_of(process))
+    )
 
 
 def _something_committed(p: RemembersCommits) -> bool:
@@ -197,7 +204,9 @@ def committed_is_durable(p: StoresCommits) -> bool:
 
 
 def _two_have_committed(p: Has[Commits]) -> bool:
-    return any(one.commit > 0 and other.commit > 0 for one in p.members for other in p.members if one.id != other.id)
+    return all_have_entries(p) and any(
+        one.commit > 0 and other.commit > 0 for one in p.members for other in p.members if one.id != other.id
+    )
 
 
 @vacuous_unless(_two_have_committed)
@@ -211,19 +220,32 @@ def committed_prefix_agreement(p: Has[Commits]) -> bool:
         mine == theirs
         for one in p.members
         for other in p.members
-        for mine, theirs in zip(one.log[: one.commit], other.log[: other.commit], strict=False)
-    )
+        for mine, theirs in zip(entries_of(one)[: one.commit], entries_of(other)[: other.commit], strict=False)
+    ) and all(_committed_terms_agree(one, other) for one in p.members for other in p.members)
+
+
+def _has_no_bare_terms(one: Commits, other: Commits) -> bool:
+    return True
+
+
+@if_defined("logged_terms", otherwise=_has_no_bare_terms)
+def _committed_terms_agree(one: Commits, other: Commits) -> bool:
+    return share_prefix(one, other, min(one.commit, other.commit, length_of(one), length_of(other)))
 
 
 def _commit_index_advanced(p: Has[Commits]) -> bool:
     return any(process.commit > 0 for process in p.members)
 
 
+def _all_have_entries_after_a_commit(p: Has[Commits]) -> bool:
+    return _commit_index_advanced(p) and all_have_entries(p)
+
+
 @design_rule
 @vacuous_unless(_commit_index_advanced)
 @explanation(
-    "{process} has committed index {process.commit}, which only {set(o.id for o in p.members if o.log[: "
-    "process.commit] == process.log[: process.commit])} hold: no quorum"
+    "{process} has committed index {process.commit}, which only "
+    "{set(o.id for o in p.members if share_prefix(o, process, process.commit))} hold: no quorum"
 )
 def quorum_log(p: Has[Counts]) -> bool:
     """Each process's committed prefix is in the logs of a quorum.
@@ -236,7 +258,7 @@ def quorum_log(p: Has[Counts]) -> bool:
             frozenset(
                 other.id
                 for other in p.members
-                if other.log[: process.commit] == process.log[: process.commit] or has_lost_writes(other)
+                if share_prefix(other, process, process.commit) or has_lost_writes(other)
             )
         )
         for process in p.members
@@ -244,19 +266,19 @@ def quorum_log(p: Has[Counts]) -> bool:
 
 
 @design_rule
-@vacuous_unless(_commit_index_advanced)
-@explanation("{new} had committed {old.log[: old.commit]}, and its log is now {new.log}")
+@vacuous_unless(_all_have_entries_after_a_commit)
+@explanation("{new} had committed {describe_log(old)[: old.commit]}, and its log is now {describe_log(new)}")
 def committed_log_append_only(before: Has[Commits], after: Has[Commits]) -> bool:
     """A process keeps its committed entries, even across a crash.
 
     Ongaro and Ousterhout 2014, section 5.3: committed entries are durable.
     """
     pairs = zip(before.members, after.members, strict=True)
-    return all(new.log[: old.commit] == old.log[: old.commit] for old, new in pairs)
+    return all(share_prefix(new, old, old.commit) for old, new in pairs)
 
 
 @between_crashes
-@vacuous_unless(_commit_index_advanced)
+@vacuous_unless(_all_have_entries_after_a_commit)
 def committed_log_append_only_between_crashes(before: Has[Commits], after: Has[Commits]) -> bool:
     """A process keeps its committed entries, except in a crash.
 
@@ -279,11 +301,11 @@ def commit_monotonic(before: Has[Commits], after: Has[Commits]) -> bool:
 
 
 def _leader_has_entries(p: Has[Leads]) -> bool:
-    return any(process.leads() and len(process.log) > 0 for process in p.members)
+    return any(process.leads() and length_of(process) > 0 for process in p.members)
 
 
 @vacuous_unless(_leader_has_entries)
-@explanation("while leading epoch {new.epoch()}, {new} changed its log from {old.log} to {new.log}")
+@explanation("while leading epoch {new.epoch()}, {new} changed its log from {describe_log(old)} to {describe_log(new)}")
 def leader_append_only(before: Has[Leads], after: Has[Leads]) -> bool:
     """A leader never overwrites or deletes entries of its log; it only appends.
 
@@ -291,7 +313,7 @@ def leader_append_only(before: Has[Leads], after: Has[Leads]) -> bool:
     """
     pairs = zip(before.members, after.members, strict=True)
     return all(
-        new.log[: len(old.log)] == old.log
+        share_prefix(new, old, length_of(old))
         for old, new in pairs
         if old.leads() and new.leads() and old.epoch() == new.epoch()
     )
@@ -322,7 +344,7 @@ def match_monotonic(before: Has[Tracks], after: Has[Tracks]) -> bool:
 @vacuous_unless(_match_index_advanced)
 @explanation(
     "{leader} believes that {other} matches its log up to index {leader.match_index[other.id]}, but their logs are "
-    "{leader.log} and {other.log}"
+    "{describe_log(leader)} and {describe_log(other)}"
 )
 def match_sound(p: Has[Tracks]) -> bool:
     """A follower's log equals the leader's up to its match index, unless the follower is in a later term.
@@ -331,7 +353,7 @@ def match_sound(p: Has[Tracks]) -> bool:
     Verification of the Raft Consensus Protocol", 2016). A follower that has lost writes is exempt.
     """
     return all(
-        other.log[: leader.match_index[other.id]] == leader.log[: leader.match_index[other.id]]
+        share_prefix(other, leader, leader.match_index[other.id])
         for leader in p.members
         if leader.leads()
         for other in p.members

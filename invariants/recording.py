@@ -46,7 +46,7 @@ class ClientHistory[Client: Recorded](Protocol):
     # These two have positions in `past`.
     _recorded_failures: frozenset[Count] = ghost(frozenset())
     _recorded_timeouts: dict[Count, Moment] = ghost({})
-    _recorded_clients = ProcessesOf(Recorded)
+    _recorded_clients = ProcessesOf[Any](Recorded)
 
     if TYPE_CHECKING:
         past: tuple[Any, ...]

@@ -5,7 +5,8 @@ from __future__ import annotations
 import typing
 from typing import Any
 
-from ..models.language import Has, Map, Member, between_crashes, design_rule, explanation, vacuous_unless
+from ..models.language import Has, Map, Member, between_crashes, design_rule, explanation, is_faulty, vacuous_unless
+from ..models.language.optional_methods import if_defined
 from .elections import Numbered
 
 
@@ -46,7 +47,11 @@ class Recovers(RemembersVotes, typing.Protocol):
 
 
 class VotesBySlot(Numbered, typing.Protocol):
-    """A process that votes in numbered ballots, for each slot of the log."""
+    """A process that votes in numbered ballots, for each slot of the log.
+
+    One that keeps its votes elsewhere defines `logged_entries`. One that keeps only their ballots defines
+    `logged_terms`, with the ballot or None for each slot.
+    """
 
     @property
     def votes(self) -> Map[int, Any]:
@@ -233,26 +238,52 @@ def slot_votes_safe(p: Recovers) -> bool:
     )
 
 
-def _some_last_vote(p: Has[VotesBySlot]) -> bool:
-    return any(vote is not None for process in p.members for vote in process.votes.values())
+def _votes_field(process: Any) -> Any:
+    return process.votes
+
+
+@if_defined("logged_entries", otherwise=_votes_field)
+def _votes_of(process: Any) -> Any:
+    return process.logged_entries()
+
+
+def _ballot_of_vote(process: Any, slot: Any) -> Any:
+    vote = _votes_of(process)[slot]
+    return None if vote is None else vote.ballot
+
+
+@if_defined("logged_terms", otherwise=_ballot_of_vote)
+def _ballot_of(process: Any, slot: Any) -> Any:
+    """Return the ballot of a process's latest vote for a slot, whether or not it keeps the command."""
+    return process.logged_terms()[slot]
+
+
+def _every_process_has_a_vote(p: Has[VotesBySlot]) -> bool:
+    """A process that never shows a vote may keep its votes where the properties do not look."""
+    return all(
+        any(_ballot_of(process, slot) is not None for slot in _votes_of(process)) or is_faulty(process)
+        for process in p.members
+    )
 
 
 @design_rule
-@vacuous_unless(_some_last_vote)
-@explanation("{process} voted in ballot {vote.ballot}, above its promised ballot {process.epoch()}")
+@vacuous_unless(_every_process_has_a_vote)
+@explanation("{process} voted in ballot {_ballot_of(process, slot)}, above its promised ballot {process.epoch()}")
 def slot_votes_keep_promises(p: Has[VotesBySlot]) -> bool:
     """No process has voted in a ballot higher than its promised ballot.
 
     Lamport, "The Part-Time Parliament", 1998, section 2.3 (`prevVote` is never later than `nextBal`).
     """
     return all(
-        vote.ballot <= process.epoch() for process in p.members for vote in process.votes.values() if vote is not None
+        _is_at_least_as_recent(process.epoch(), _ballot_of(process, slot))
+        for process in p.members
+        for slot in _votes_of(process)
     )
 
 
 @design_rule
-@vacuous_unless(_some_last_vote)
-@explanation("{new} replaced its vote {vote} for slot {slot} with {new.votes[slot]}")
+@vacuous_unless(_every_process_has_a_vote)
+@explanation("{new} replaced its vote in ballot {_ballot_of(old, slot)} for slot {slot} with {_votes_of(new)[slot]}")
 def slot_votes_kept(before: Has[KeepsVotes], after: Has[KeepsVotes]) -> bool:
     """A process retains its latest vote for a slot, even across a crash, until it has executed that slot.
 
@@ -260,16 +291,16 @@ def slot_votes_kept(before: Has[KeepsVotes], after: Has[KeepsVotes]) -> bool:
     highest-numbered proposal that it ever accepted (section 2.2).
     """
     return all(
-        _is_at_least_as_recent(new.votes[slot], vote)
+        _is_at_least_as_recent(_ballot_of(new, slot), _ballot_of(old, slot))
         for old, new in zip(before.members, after.members, strict=True)
-        for slot, vote in old.votes.items()
+        for slot in _votes_of(old)
         if slot > len(new.applied())
     )
 
 
-def _is_at_least_as_recent(latest: Any, vote: Any) -> bool:
-    """Return whether `latest` is at least as recent as `vote`."""
-    return vote is None or (latest is not None and latest.ballot >= vote.ballot)
+def _is_at_least_as_recent(latest: Any, ballot: Any) -> bool:
+    """Return whether `latest` is at least as high as `ballot`. None stands for no vote."""
+    return ballot is None or (latest is not None and latest >= ballot)
 
 
 def _acknowledgement_in_flight(p: Acknowledges) -> bool:

@@ -9,9 +9,11 @@ from __future__ import annotations
 import typing
 from typing import Any
 
-from ..models.language import Has, Ref, design_rule, explanation, has_lost_writes, vacuous_unless
-from .elections import StandsForElection
+from ..models.language import Has, Ref, design_rule, explanation, has_lost_writes, is_faulty, vacuous_unless
+from ..models.language.optional_methods import if_defined
+from .elections import StandsForElection, Votes
 from .logs import Commits, Keeps, Leads
+from .members import length_of, share_prefix, term_of
 
 
 class Campaigns(Keeps, StandsForElection, typing.Protocol):
@@ -31,7 +33,10 @@ class Counts(Commits, Leads, typing.Protocol):
 
 
 class Acknowledges(typing.Protocol):
-    """A protocol whose followers acknowledge log prefixes to their leader."""
+    """A protocol whose followers acknowledge log prefixes to their leader.
+
+    If some store less than whole entries, it also defines `stores_prefix(process, log, length)`.
+    """
 
     def confirmations(self) -> frozenset[tuple[int, Any, int]]:
         """Return the in-flight acknowledgements as (epoch, follower, last index).
@@ -49,12 +54,24 @@ class Acknowledges(typing.Protocol):
         ...
 
 
-def _some_voter_has_entries(p: Has[Campaigns]) -> bool:
-    return any(process.vote() is not None and len(process.log) > 0 for process in p.members)
+def _is_skipped(process: Votes) -> bool:
+    return False
+
+
+@if_defined("log", "leads", "stands", otherwise=_is_skipped)
+def _shows_entries(process: Votes) -> bool:
+    return length_of(process) > 0
+
+
+def _every_voter_has_entries(p: Has[Votes]) -> bool:
+    """This covers all processes that vote, including those that the property skips because they lack its interface."""
+    return any(process.vote() is not None for process in p.members) and all(
+        _shows_entries(process) or is_faulty(process) for process in p.members
+    )
 
 
 @design_rule
-@vacuous_unless(_some_voter_has_entries)
+@vacuous_unless(_every_voter_has_entries)
 @explanation(
     "{voter} voted for {candidate}, whose last entry has term and index {_last_entry(candidate)}, although its own "
     "has {_last_entry(voter)}"
@@ -79,8 +96,8 @@ def election_restriction(before: Has[Campaigns], after: Has[Campaigns]) -> bool:
 
 def _last_entry(process: Keeps) -> tuple[int, int]:
     """Return the term and index of the last entry, the key by which logs are compared."""
-    length = len(process.log)
-    return (process.log[length - 1].term if length > 0 else 0, length)
+    length = length_of(process)
+    return (term_of(process, length - 1) if length > 0 else 0, length)
 
 
 def _something_confirmed(p: Acknowledges) -> bool:
@@ -99,11 +116,20 @@ def confirmed_is_held(p: Acknowledges) -> bool:
     leader's up through the new entries; figure 2: it has them on stable storage before it answers.
     """
     return all(
-        p.stored_by(follower)[:index] == log[:index]
+        _stores_prefix(p, follower, log, index)
         for epoch, follower, index in p.confirmations()
         for leader, leading, log in p.leader_logs()
         if leading == epoch
     )
+
+
+def _stores_whole_prefix(p: Any, process: Any, log: Any, length: int) -> bool:
+    return bool(p.stored_by(process)[:length] == log[:length])
+
+
+@if_defined("stores_prefix", otherwise=_stores_whole_prefix)
+def _stores_prefix(p: Any, process: Any, log: Any, length: int) -> bool:
+    return bool(p.stores_prefix(process, log, length))
 
 
 def _leader_committed(p: Has[Counts]) -> bool:
@@ -113,7 +139,7 @@ def _leader_committed(p: Has[Counts]) -> bool:
 @design_rule
 @vacuous_unless(_leader_committed)
 @explanation(
-    "{new} committed index {new.commit}, from term {new.log[new.commit - 1].term}, while leading term "
+    "{new} committed index {new.commit}, from term {term_of(new, new.commit - 1)}, while leading term "
     "{new.epoch()}; that entry is held by {_holders(after, new, new.commit)}"
 )
 def committed_by_own_entry(before: Has[Counts], after: Has[Counts]) -> bool:
@@ -131,14 +157,14 @@ def committed_by_own_entry(before: Has[Counts], after: Has[Counts]) -> bool:
 
 def _has_support(p: Has[Counts], leader: Counts) -> bool:
     return all(
-        process.log[: leader.commit] == leader.log[: leader.commit] or has_lost_writes(process) for process in p.members
+        share_prefix(process, leader, leader.commit) or has_lost_writes(process) for process in p.members
     ) or any(
-        leader.log[index - 1].term == leader.epoch() and leader.is_quorum(_holders(p, leader, index))
-        for index in range(leader.commit, len(leader.log) + 1)
+        term_of(leader, index - 1) == leader.epoch() and leader.is_quorum(_holders(p, leader, index))
+        for index in range(leader.commit, length_of(leader) + 1)
     )
 
 
 def _holders(p: Has[Counts], leader: Counts, index: int) -> frozenset[Ref[Any]]:
     return frozenset(
-        process.id for process in p.members if process.log[:index] == leader.log[:index] or has_lost_writes(process)
+        process.id for process in p.members if share_prefix(process, leader, index) or has_lost_writes(process)
     )

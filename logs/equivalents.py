@@ -13,6 +13,7 @@ from itertools import combinations
 from typing import Any
 
 from ..invariants import logs
+from ..invariants.members import entries_of, length_of
 from ..models.language import Has, Protocol
 
 Function = Callable[..., Any]
@@ -41,14 +42,16 @@ class _Remember:
         self._first_missing = 1
 
     def __call__(self, after: Any, before: Any) -> None:
-        pairs = zip(before.servers, after.servers, strict=True)
-        after.requested += sum(max(0, len(new.log) - len(old.log)) for old, new in pairs if new.leads())
-        after.led |= frozenset((server.term, server.id) for server in after.servers if server.leads())
+        pairs = zip(before.all_servers, after.all_servers, strict=True)
+        after.requested += sum(max(0, length_of(new) - length_of(old)) for old, new in pairs if new.leads())
+        after.led |= frozenset((server.term, server.id) for server in after.all_servers if server.leads())
         self._index(after.committed)
         added = [
             self._record(index, entry, server.term)
-            for server in after.servers
-            for index, entry in enumerate(server.log[self._first_missing - 1 : server.commit], self._first_missing)
+            for server in after.all_servers
+            for index, entry in enumerate(
+                entries_of(server)[self._first_missing - 1 : server.commit], self._first_missing
+            )
             if index not in self._indices
         ]
         if added:
@@ -64,8 +67,15 @@ class _Remember:
                 self._first_missing += 1
 
 
+def _has_bare_terms(p: Has[logs.Keeps]) -> bool:
+    """Return whether a member may keep terms without commands, which only the original properties compare."""
+    return any(hasattr(process, "logged_terms") for process in p.members)
+
+
 def _log_matching(p: Has[logs.Keeps]) -> bool:
-    for one, other in combinations([process.log for process in p.members], 2):
+    if _has_bare_terms(p):
+        return logs.log_matching(p)
+    for one, other in combinations([entries_of(process) for process in p.members], 2):
         if not _is_one_a_prefix(one, other):
             pairs = list(zip(one, other, strict=False))
             first = next(index for index, (a, b) in enumerate(pairs) if a is not b and a != b)
@@ -75,12 +85,16 @@ def _log_matching(p: Has[logs.Keeps]) -> bool:
 
 
 def _committed_prefix_agreement(p: Has[logs.Commits]) -> bool:
-    prefixes = [process.log[: process.commit] for process in p.members]
+    if _has_bare_terms(p):
+        return logs.committed_prefix_agreement(p)
+    prefixes = [entries_of(process)[: process.commit] for process in p.members]
     return all(_is_one_a_prefix(one, other) for one, other in combinations(prefixes, 2))
 
 
 def _log_terms(p: Has[logs.Leads]) -> bool:
-    pairs = [(process, [entry.term for entry in process.log]) for process in p.members]
+    if _has_bare_terms(p):
+        return logs.log_terms(p)
+    pairs = [(process, [entry.term for entry in entries_of(process)]) for process in p.members]
     return all(terms == sorted(terms) for _, terms in pairs) and all(
         terms[-1] <= process.epoch() for process, terms in pairs if terms
     )

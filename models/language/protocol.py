@@ -84,19 +84,29 @@ class Cluster[P: Process]:
         return member
 
 
-class ProcessesOf:
+class _JoinedClusters[P: Process](Cluster[P]):
+    """The processes of several clusters."""
+
+    def __getitem__(self, process: Ref[Any]) -> P:
+        for member in self._processes:
+            if member.id is process:
+                return member
+        raise LookupError(f"{process} is not in these clusters")
+
+
+class ProcessesOf[P: Process]:
     """A class attribute of a protocol that gives the processes of a class, whatever their clusters are called."""
 
-    def __init__(self, cls: type[Process]) -> None:
-        self.cls = cls
+    def __init__(self, cls: type[P]) -> None:
+        self.cls: type[Process] = cls
 
-    def __get__(self, protocol: Protocol | None, owner: type[Protocol]) -> Any:
+    def __get__(self, protocol: Protocol | None, owner: type[Protocol]) -> Cluster[P]:
         if protocol is None:
-            return self
+            return cast("Cluster[P]", self)
         # Annotations cannot be read here: while two versions are compared, the module of neither is installed.
         clusters = remember((ProcessesOf, owner), lambda: owner._clusters)
-        processes = (process for name in clusters for process in getattr(protocol, name))
-        return tuple(process for process in processes if isinstance(process, self.cls))
+        processes = [process for name in clusters for process in getattr(protocol, name)]
+        return _JoinedClusters([cast("P", process) for process in processes if isinstance(process, self.cls)])
 
 
 class Has[Interface](typing.Protocol):

@@ -63,7 +63,8 @@ class StateMachine(Process):
     @retransmission
     def resend_commit(self, slot: Slot) -> None:
         """Announce a learned decision again, for replicas that missed it."""
-        self.broadcast(Commit(slot, present(self.decisions()[slot])))
+        command = present(self.decisions()[slot])
+        self.broadcast(Commit(slot, command))
 
     def decide(self, slot: Slot, command: Command) -> None:
         """Record a decision and execute any commands that are ready."""

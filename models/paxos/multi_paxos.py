@@ -11,6 +11,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 from enum import Enum
+from typing import Any
 
 from ...invariants import (
     epoch_monotonic,
@@ -67,6 +68,8 @@ from ..language import (
     timer,
     volatile,
 )
+from ..language.optional_methods import if_defined
+from ..language.protocol import ProcessesOf
 from ._state_machine import Command, Commit, Log, NextSlot, Slot, StateMachine
 from .paxos import Ballot, LastBallot, Value
 
@@ -285,10 +288,25 @@ class Replica(StateMachine):
         """Return the highest ballot that the process has joined."""
         return self.ballot
 
+    def stored(self) -> Map[Slot, Vote | None]:
+        """Return the votes that are on disk with their commands."""
+        return self.votes
+
+
+def _no_votes(replica: Replica, paxos: MultiPaxos) -> frozenset[Cast]:
+    return frozenset()
+
+
+@if_defined("stored_terms", otherwise=_no_votes)
+def _votes_without_commands(replica: Any, paxos: MultiPaxos) -> frozenset[Cast]:
+    """Return the votes of a replica that stores only ballots. The leader of each has voted for the same command."""
+    ballots = replica.stored_terms()
+    return frozenset(replace(vote, replica=replica.id) for vote in paxos.cast if ballots[vote.slot] == vote.ballot)
+
 
 def _has_current_leader(paxos: MultiPaxos, replica: Replica, senders: frozenset[Ref[Replica]]) -> bool:
     """Return whether a replica that is up leads the highest ballot, so that no other would suspect it."""
-    up = [server for server in paxos.replicas if not is_down(server)]
+    up = [server for server in paxos.all_replicas if not is_down(server)]
     return any(server.leads() and server.epoch() == max(other.epoch() for other in up) for server in up)
 
 
@@ -302,6 +320,7 @@ class MultiPaxos(Protocol):
     """
 
     replicas: Cluster[Replica] = cluster(3)
+    all_replicas = ProcessesOf(Replica)  # with those of the clusters that a subclass adds
     leaders: int = 2
     ballots: int = search_bound(2)
     slots: int = search_bound(1)
@@ -362,16 +381,17 @@ class MultiPaxos(Protocol):
     @history
     def remember(self, before: MultiPaxos) -> None:
         """Record all votes and leaders in the history variables."""
-        self.led |= frozenset((replica.ballot, replica.id) for replica in self.replicas if replica.leads())
-        for replica in self.replicas:
-            for slot, vote in replica.votes.items():
+        self.led |= frozenset((replica.ballot, replica.id) for replica in self.all_replicas if replica.leads())
+        for replica in self.all_replicas:
+            for slot, vote in replica.stored().items():
                 if vote is not None:
                     self.cast |= {Cast(replica.id, slot, vote.ballot, vote.command)}
+        self.cast |= frozenset(vote for replica in self.all_replicas for vote in _votes_without_commands(replica, self))
 
     def has_live_quorum(self) -> bool:
         """Return whether a quorum is up, including a replica that owns ballots."""
-        up = frozenset(replica.id for replica in self.replicas if not is_down(replica))
-        return all(replica.is_quorum(up) for replica in self.replicas) and any(
+        up = frozenset(replica.id for replica in self.all_replicas if not is_down(replica))
+        return all(replica.is_quorum(up) for replica in self.all_replicas) and any(
             rank(server) < self.leaders for server in up
         )
 
@@ -379,22 +399,26 @@ class MultiPaxos(Protocol):
     def executes_again(self) -> bool:
         """Once faults stop, a leader proposes a new command, and every replica that is up executes it."""
         leader = max(
-            (replica for replica in self.replicas if replica.leads()), key=lambda replica: replica.epoch(), default=None
+            (replica for replica in self.all_replicas if replica.leads()),
+            key=lambda replica: replica.epoch(),
+            default=None,
         )
         return (
             leader is not None
             and leader.next_slot > 1
-            and all(replica.first_open() >= leader.next_slot or is_down(replica) for replica in self.replicas)
+            and all(replica.first_open() >= leader.next_slot or is_down(replica) for replica in self.all_replicas)
         )
 
     @recovery_goal(when=has_live_quorum, idle=True, resets_timer=_has_current_leader, headroom=("ballots", "slots"))
     def catches_up_when_idle(self) -> bool:
         """Once faults stop, every replica that is up executes what the leader has, without a new command."""
         leader = max(
-            (replica for replica in self.replicas if replica.leads()), key=lambda replica: replica.epoch(), default=None
+            (replica for replica in self.all_replicas if replica.leads()),
+            key=lambda replica: replica.epoch(),
+            default=None,
         )
         return leader is not None and all(
-            replica.first_open() >= leader.first_open() or is_down(replica) for replica in self.replicas
+            replica.first_open() >= leader.first_open() or is_down(replica) for replica in self.all_replicas
         )
 
     def leaders_ever(self) -> frozenset[tuple[Ballot, Ref[Replica]]]:
@@ -415,17 +439,17 @@ class MultiPaxos(Protocol):
 
     def is_chosen(self, vote: Cast) -> bool:
         """Return whether the replicas that cast this vote are a quorum."""
-        return self.would_choose(frozenset(r.id for r in self.replicas if replace(vote, replica=r.id) in self.cast))
+        return self.would_choose(frozenset(r.id for r in self.all_replicas if replace(vote, replica=r.id) in self.cast))
 
     def would_choose(self, voters: frozenset[Ref[Replica]]) -> bool:
         """Return whether the votes of these replicas choose a command."""
-        return any(replica.is_quorum(voters) for replica in self.replicas)
+        return any(replica.is_quorum(voters) for replica in self.all_replicas)
 
     def may_choose(self, slot: Slot, ballot: Ballot, command: Command) -> bool:
         """Return whether the command is, or can still be, chosen for the slot in this ballot."""
         cast = frozenset(v for v in self.cast if v.slot == slot and v.ballot == ballot)
         for_it = frozenset(vote.replica for vote in cast if vote.command == command)
-        open_to_it = frozenset(r.id for r in self.replicas if r.ballot <= ballot and not has_lost_writes(r))
+        open_to_it = frozenset(r.id for r in self.all_replicas if r.ballot <= ballot and not has_lost_writes(r))
         return self.would_choose(for_it | (open_to_it - frozenset(vote.replica for vote in cast)))
 
     def commands(self) -> frozenset[Command]:
@@ -434,8 +458,8 @@ class MultiPaxos(Protocol):
 
     def learned(self) -> frozenset[tuple[Slot, Command]]:
         """Return the (slot, command) pairs that any replica has learned."""
-        return frozenset((slot, c) for r in self.replicas for slot, c in r.decisions().items() if c is not None)
+        return frozenset((slot, c) for r in self.all_replicas for slot, c in r.decisions().items() if c is not None)
 
     def applied_logs(self) -> tuple[Log, ...]:
         """Return the commands that each replica has executed."""
-        return tuple(replica.applied() for replica in self.replicas)
+        return tuple(replica.applied() for replica in self.all_replicas)

@@ -10,7 +10,7 @@ properties of core Raft apply unchanged.
 
 from __future__ import annotations
 
-from typing import Annotated
+from typing import TYPE_CHECKING, Annotated
 
 from ...invariants.configurations import (
     active_configurations_overlap,
@@ -35,6 +35,7 @@ from ..language import (
     require,
     search_bound,
 )
+from ..language.protocol import ProcessesOf
 from ._lemmas import leaders_are_remembered, one_vote_in_a_term, votes_bind
 from ._messages import AppendEntries, Entry, Index, Log, RequestVote, Value
 from .raft import Raft, Server
@@ -160,6 +161,8 @@ class ConfiguredRaft(Raft):
     """
 
     servers: Cluster[ConfiguredServer] = cluster(2)
+    if TYPE_CHECKING:
+        all_servers: ProcessesOf[ConfiguredServer]
     terms: int = 1
     entries: int = 3
     requests: int = 3
@@ -183,6 +186,6 @@ class ConfiguredRaft(Raft):
         """Return (index, entry) for each configuration in each leader's log."""
         return tuple(
             tuple((configuration.index, server.log[configuration.index - 1]) for configuration in server.configurations)
-            for server in self.servers
+            for server in self.all_servers
             if server.leads()
         )

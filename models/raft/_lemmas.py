@@ -26,8 +26,8 @@ class HoldsElections(RemembersLeaders, typing.Protocol):
     """A protocol that exposes its servers and their votes."""
 
     @property
-    def servers(self) -> Iterable[Voter]:
-        """The servers."""
+    def all_servers(self) -> Iterable[Voter]:
+        """The servers of all clusters."""
         ...
 
     def votes_given(self) -> frozenset[tuple[int, Ref[Any], Ref[Any]]]:
@@ -48,7 +48,7 @@ def votes_bind(p: HoldsElections) -> bool:
     return all(
         is_bound(server, candidate, term)
         for term, voter, candidate in p.votes_given()
-        for server in p.servers
+        for server in p.all_servers
         if server.id == voter
     )
 
@@ -69,7 +69,7 @@ def _somebody_led(p: HoldsElections) -> bool:
 @vacuous_unless(_somebody_led)
 def leaders_are_remembered(p: HoldsElections) -> bool:
     """Every current leader is recorded in the history variable."""
-    return all((server.epoch(), server.id) in p.leaders_ever() for server in p.servers if server.leads())
+    return all((server.epoch(), server.id) in p.leaders_ever() for server in p.all_servers if server.leads())
 
 
 @vacuous_unless(_somebody_led)
@@ -82,7 +82,7 @@ def quorum_stands_by_leader(p: HoldsElections) -> bool:
     return all(
         server.is_quorum(supporters(p, server, term))
         for term, leader in p.leaders_ever()
-        for server in p.servers
+        for server in p.all_servers
         if server.id == leader
     )
 
@@ -107,7 +107,7 @@ def appends_come_from_the_leader(p: Replicates) -> bool:
     ) and all(
         server.id == leader
         for term, leader in p.leaders_ever()
-        for server in p.servers
+        for server in p.all_servers
         if server.leads() and server.epoch() == term
     )
 
@@ -120,7 +120,7 @@ def indices_stay_in_the_log(p: Replicates) -> bool:
 
 def supporters(p: HoldsElections, leader: Voter, term: int) -> frozenset[Ref[Any]]:
     """Return the servers that have not voted, and cannot vote, for another candidate in the term."""
-    bound = frozenset(server.id for server in p.servers if is_bound(server, leader.id, term))
+    bound = frozenset(server.id for server in p.all_servers if is_bound(server, leader.id, term))
     return bound - voters_of_others(p, leader.id, term)
 
 

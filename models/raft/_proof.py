@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from ...invariants.elections import single_leader_per_epoch_ever
 from ...invariants.logs import leader_completeness, state_machine_safety
+from ...invariants.members import entries_of, has_entry_at, length_of, term_of
 from ..language import Map, Ref, every, follows_from, ghost, history, lemma, only, proof_of, uses
 from ._messages import AppendEntries, AppendReply, Index, Log, RequestVote, Term, Vote
 from .raft import Raft, Role, Server
@@ -41,16 +42,17 @@ class LogMatchingProof(Raft):
     @history
     def record_term_logs(self, before: Raft) -> None:
         """Record the log of a leader that was elected or has appended."""
-        pairs = zip(before.servers, self.servers, strict=True)
+        pairs = zip(before.all_servers, self.all_servers, strict=True)
         changed = only(
-            (new.id for old, new in pairs if new.leads() != old.leads() or len(new.log) != len(old.log)), default=None
+            (new.id for old, new in pairs if new.leads() != old.leads() or length_of(new) != length_of(old)),
+            default=None,
         )
-        if changed is not None and self.servers[changed].leads():
-            old, new = before.servers[changed], self.servers[changed]
-            self.term_log |= {new.term: new.log}
+        if changed is not None and self.all_servers[changed].leads():
+            old, new = before.all_servers[changed], self.all_servers[changed]
+            self.term_log |= {new.term: entries_of(new)}
             if not old.leads():
                 self.elected |= {new.term}
-                self.inherited |= {new.term: len(old.log)}
+                self.inherited |= {new.term: length_of(old)}
 
     @lemma
     def replies_go_to_peers(self) -> bool:
@@ -70,7 +72,7 @@ class LogMatchingProof(Raft):
         return all(
             s.term > term or (s.term == term and s.role is not Role.CANDIDATE)
             for term, leader in self.led
-            for s in self.servers
+            for s in self.all_servers
             if s.id == leader
         )
 
@@ -90,7 +92,7 @@ class LogMatchingProof(Raft):
     @lemma
     def leaders_hold_the_term_log(self) -> bool:
         """A leader's log is the log of its term."""
-        return all(s.log == self.term_log[s.term] for s in self.servers if s.leads())
+        return all(entries_of(s) == self.term_log[s.term] for s in self.all_servers if s.leads())
 
     @lemma
     def inherited_entries_are_older(self) -> bool:
@@ -137,22 +139,23 @@ class LogMatchingProof(Raft):
     def logs_follow_their_last_term(self) -> bool:
         """A server's log is a prefix of the log of its last entry's term, which is not a later term than its own."""
         return all(
-            s.log[len(s.log) - 1].term <= s.term and is_prefix(s.log, self.term_log[s.log[len(s.log) - 1].term])
-            for s in self.servers
-            if len(s.log) > 0
+            term_of(s, length_of(s) - 1) <= s.term
+            and server_agrees(s, self.term_log[term_of(s, length_of(s) - 1)], length_of(s))
+            for s in self.all_servers
+            if length_of(s) > 0
         )
 
     @lemma
     @follows_from("term_logs_match", "logs_follow_their_last_term")
     def logs_match_term_logs(self) -> bool:
         """Log Matching holds between a server's log and the log of any term."""
-        return all(matches(s.log, log) for s in self.servers for log in self.term_log.values())
+        return all(server_matches(s, log) for s in self.all_servers for log in self.term_log.values())
 
     @lemma
     @follows_from("logs_follow_their_last_term", "logs_match_term_logs")
     def logs_match(self) -> bool:
         """Log Matching holds among the servers."""
-        return all(matches(one.log, other.log) for one in self.servers for other in self.servers)
+        return all(server_matches(one, entries_of(other)) for one in self.all_servers for other in self.all_servers)
 
     def copies_term_log(self, m: AppendEntries) -> bool:
         """Return whether a message's entries, and the term before them, are those of its term's log."""
@@ -180,29 +183,29 @@ class AgreementProof(LogMatchingProof):
     @history
     def record_stored_entries(self, before: Raft) -> None:
         """Record a log that ends in its server's term."""
-        pairs = zip(before.servers, self.servers, strict=True)
+        pairs = zip(before.all_servers, self.all_servers, strict=True)
         changed = only(
-            (new.id for old, new in pairs if len(new.log) != len(old.log) or new.last_term() != old.last_term()),
+            (new.id for old, new in pairs if length_of(new) != length_of(old) or new.last_term() != old.last_term()),
             default=None,
         )
-        if changed is not None and self.servers[changed].last_term() == self.servers[changed].term:
-            s = self.servers[changed]
-            self.stored_in |= {s.id: self.stored_in[s.id] | {s.term: len(s.log)}}
+        if changed is not None and self.all_servers[changed].last_term() == self.all_servers[changed].term:
+            s = self.all_servers[changed]
+            self.stored_in |= {s.id: self.stored_in[s.id] | {s.term: length_of(s)}}
 
     @history
     def record_decisions(self, before: Raft) -> None:
         """Record a leader's new commit index."""
-        pairs = zip(before.servers, self.servers, strict=True)
+        pairs = zip(before.all_servers, self.all_servers, strict=True)
         changed = only((new.id for old, new in pairs if new.commit != old.commit and new.leads()), default=None)
         if changed is not None:
-            s = self.servers[changed]
+            s = self.all_servers[changed]
             self.decided |= {s.term: max(self.decided[s.term], s.commit)}
 
     @lemma
     def elections_close_earlier_terms(self) -> bool:
         """A quorum has reached every term that has had a leader."""
         return all(
-            self.is_replica_quorum(frozenset(s.id for s in self.servers if s.term >= term)) for term in self.elected
+            self.is_replica_quorum(frozenset(s.id for s in self.all_servers if s.term >= term)) for term in self.elected
         )
 
     @lemma
@@ -211,7 +214,7 @@ class AgreementProof(LogMatchingProof):
         """A server has stored only entries of terms that it has reached, and that their leaders appended."""
         return all(
             term <= s.term and self.inherited[term] < length <= len(self.term_log[term])
-            for s in self.servers
+            for s in self.all_servers
             for term, length in self.stored_in[s.id].items()
             if length > 0
         )
@@ -220,7 +223,9 @@ class AgreementProof(LogMatchingProof):
     @uses(*_MERGE, "logs_follow_their_last_term", "inherited_entries_are_older", "stored_entries_exist")
     def current_entries_are_recorded(self) -> bool:
         """The record for a server's current term describes its log."""
-        return all(self.stored_in[s.id][s.term] == (len(s.log) if s.last_term() == s.term else 0) for s in self.servers)
+        return all(
+            self.stored_in[s.id][s.term] == (length_of(s) if s.last_term() == s.term else 0) for s in self.all_servers
+        )
 
     @lemma
     @uses(
@@ -241,16 +246,16 @@ class AgreementProof(LogMatchingProof):
     @lemma
     def only_leaders_track_matches(self) -> bool:
         """The match indices of a follower or candidate are 0."""
-        return all(s.match_index[peer.id] == 0 for s in self.servers if not s.leads() for peer in self.servers)
+        return all(s.match_index[peer.id] == 0 for s in self.all_servers if not s.leads() for peer in self.all_servers)
 
     @lemma
     def matches_were_confirmed(self) -> bool:
         """A leader's match indices cover only entries of its term that the followers have stored."""
         return all(
             self.has_confirmed(peer.id, s.term, s.match_index[peer.id])
-            for s in self.servers
+            for s in self.all_servers
             if s.leads()
-            for peer in self.servers
+            for peer in self.all_servers
         )
 
     @lemma
@@ -260,20 +265,20 @@ class AgreementProof(LogMatchingProof):
             s.term > m.message.term
             or (s.term == m.message.term and (s.role is not Role.CANDIDATE or self.describes_log(m.message, s)))
             for m in self.under_way(RequestVote)
-            for s in self.servers
+            for s in self.all_servers
             if s.id == m.sender
         )
 
     @lemma
     def votes_follow_requests(self) -> bool:
         """A vote is granted only for a term that the candidate has reached."""
-        return all(m.message.term <= self.servers[m.to].term for m in self.under_way(Vote) if m.message.granted)
+        return all(m.message.term <= self.all_servers[m.to].term for m in self.under_way(Vote) if m.message.granted)
 
     @lemma
     @uses(*_MERGE, "term_logs_had_a_leader", "stored_entries_exist", "leaders_inherit_committable_entries")
     def servers_keep_committable_entries(self) -> bool:
         """A server still has each committable entry that it stored in the entry's term."""
-        return all(self.has_committable_entries(s.log, s.id, s.term + 1) for s in self.servers)
+        return all(self.has_committable_entries(s, s.id, s.term + 1) for s in self.all_servers)
 
     @lemma
     @uses(
@@ -287,9 +292,9 @@ class AgreementProof(LogMatchingProof):
     def candidates_cover_their_voters(self) -> bool:
         """A candidate has each committable entry that one of its voters stored in an earlier term."""
         return all(
-            self.has_committable_entries(s.log, voter, term)
+            self.has_committable_entries(s, voter, term)
             for term, voter, candidate in self.votes_given()
-            for s in self.servers
+            for s in self.all_servers
             if s.id == candidate and s.term == term and s.role is Role.CANDIDATE
         )
 
@@ -317,7 +322,7 @@ class AgreementProof(LogMatchingProof):
     def decisions_were_replicated(self) -> bool:
         """A quorum stored the last entry that a term's leader committed, in that term."""
         return all(
-            self.is_replica_quorum(frozenset(s.id for s in self.servers if self.stored_in[s.id][term] >= index))
+            self.is_replica_quorum(frozenset(s.id for s in self.all_servers if self.stored_in[s.id][term] >= index))
             for term, index in self.decided.items()
             if index > 0
         )
@@ -372,12 +377,12 @@ class AgreementProof(LogMatchingProof):
     def commits_were_decided(self) -> bool:
         """A server's committed entries were committed by the leader of its term or of an earlier one."""
         return all(
-            s.commit <= len(s.log)
+            s.commit <= length_of(s)
             and any(
-                term <= s.term and s.commit <= index and agree(s.log, self.term_log[term], s.commit)
+                term <= s.term and s.commit <= index and server_agrees(s, self.term_log[term], s.commit)
                 for term, index in self.decided.items()
             )
-            for s in self.servers
+            for s in self.all_servers
             if s.commit > 0
         )
 
@@ -431,10 +436,10 @@ class AgreementProof(LogMatchingProof):
     def recent_logs_cover_older_ones(self) -> bool:
         """A log that is at least as up to date as a server's has the committable entries that the server stored."""
         return all(
-            self.has_committable_entries(s.log, voter.id, voter.term + 1)
-            for s in self.servers
-            for voter in self.servers
-            if s.id != voter.id and (s.last_term(), len(s.log)) >= (voter.last_term(), len(voter.log))
+            self.has_committable_entries(s, voter.id, voter.term + 1)
+            for s in self.all_servers
+            for voter in self.all_servers
+            if s.id != voter.id and (s.last_term(), length_of(s)) >= (voter.last_term(), length_of(voter))
         )
 
     def has_confirmed(self, server: Ref[Server], term: Term, index: Index) -> bool:
@@ -445,10 +450,10 @@ class AgreementProof(LogMatchingProof):
         """Return whether a vote request gives the candidate's last entry."""
         return m.last_index == candidate.last_index() and m.last_term == candidate.last_term()
 
-    def has_committable_entries(self, log: Log, server: Ref[Server], below: int) -> bool:
-        """Return whether a log has each committable entry that a server stored in a term before `below`."""
+    def has_committable_entries(self, holder: Server, server: Ref[Server], below: int) -> bool:
+        """Return whether the holder has each committable entry that a server stored in a term before `below`."""
         return all(
-            has_entry(log, i, term)
+            0 <= i < length_of(holder) and term_of(holder, i) == term
             for term, created in self.term_log.items()
             if term < below
             for i, entry in enumerate(created)
@@ -457,12 +462,12 @@ class AgreementProof(LogMatchingProof):
 
     def is_committable(self, term: Term, position: int) -> bool:
         """Return whether a quorum has stored the entry of a term at a position, or still can in that term."""
-        able = frozenset(s.id for s in self.servers if s.term <= term or position < self.stored_in[s.id][term])
+        able = frozenset(s.id for s in self.all_servers if s.term <= term or position < self.stored_in[s.id][term])
         return self.is_replica_quorum(able)
 
     def is_replica_quorum(self, members: frozenset[Ref[Server]]) -> bool:
         """Return whether some server accepts these servers as a quorum."""
-        return any(s.is_quorum(members) for s in self.servers)
+        return any(s.is_quorum(members) for s in self.all_servers)
 
 
 def has_entry(log: Log, position: int, term: Term) -> bool:
@@ -485,6 +490,20 @@ def matches(one: Log, other: Log) -> bool:
     )
 
 
-def is_prefix(one: Log, other: Log) -> bool:
-    """Return whether one log is a prefix of the other."""
-    return agree(one, other, len(one))
+def server_agrees(server: Server, log: Log, length: int) -> bool:
+    """Return whether a server has the first `length` entries of a log, as far as it keeps entries."""
+    return (
+        length <= length_of(server)
+        and length <= len(log)
+        and all(has_entry_at(server, i, log[i]) for i in range(length))
+    )
+
+
+def server_matches(server: Server, log: Log) -> bool:
+    """Return whether a server has a log's entries up to each position at which both have the same term."""
+    return all(
+        has_entry_at(server, j, log[j])
+        for i in range(length_of(server))
+        if i < len(log) and term_of(server, i) == log[i].term
+        for j in range(i + 1)
+    )

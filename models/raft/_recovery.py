@@ -9,7 +9,7 @@ from ..language import Process, Ref
 
 def hears_from_leader(raft: Any, server: Any, senders: frozenset[Ref[Any]]) -> bool:
     """Return whether a leader of the server's term or a later one sends to it, which resets its election timer."""
-    return any(raft.servers[sender].leads() and raft.servers[sender].term >= server.term for sender in senders)
+    return any(raft.all_servers[sender].leads() and raft.all_servers[sender].term >= server.term for sender in senders)
 
 
 def can_vote(leader: Process, server: Ref[Any]) -> bool:

@@ -9,6 +9,8 @@ Clocks are not modelled. `hears_leader` stays true until the election timer expi
 
 from __future__ import annotations
 
+from typing import TYPE_CHECKING
+
 from ..language import (
     Cluster,
     Figures,
@@ -26,6 +28,7 @@ from ..language import (
     vacuous_unless,
     volatile,
 )
+from ..language.protocol import ProcessesOf
 from ._messages import AppendReply, RequestVote
 from .raft import Raft, Role, Server
 
@@ -86,13 +89,15 @@ class CheckQuorumServer(Server):
 
 
 def _somebody_is_led(p: CheckQuorumRaft) -> bool:
-    return any(server.hears_leader for server in p.servers)
+    return any(server.hears_leader for server in p.all_servers)
 
 
 class CheckQuorumRaft(Raft):
     """Raft with leader stickiness and CheckQuorum."""
 
     servers: Cluster[CheckQuorumServer] = cluster(2)
+    if TYPE_CHECKING:
+        all_servers: ProcessesOf[CheckQuorumServer]
     terms: int = 1
 
     sizes: Sizes = (
@@ -116,6 +121,6 @@ class CheckQuorumRaft(Raft):
         """
         return all(
             new.voted_for == old.voted_for or new.voted_for is None
-            for old, new in zip(self.servers, after.servers, strict=True)
+            for old, new in zip(self.all_servers, after.all_servers, strict=True)
             if old.is_led()
         )

@@ -76,7 +76,7 @@ class ClientsRaft(ReadIndexRaft):
     def note(self, before: ClientsRaft) -> None:
         """Record the invocations and responses of this step."""
         now = max((max(o.begun, -1 if o.ended is None else o.ended) for o in self.past), default=-1) + 1
-        for old, new in zip(before.servers, self.servers, strict=True):
+        for old, new in zip(before.all_servers, self.all_servers, strict=True):
             if new.leads() and len(new.log) > len(old.log):
                 stamp = Stamp(new.term, len(new.log))
                 self.past += (Operation(new.id, new.term, True, 0, stamp, (), now, None),)
@@ -86,7 +86,7 @@ class ClientsRaft(ReadIndexRaft):
 
     def told(self, operation: Operation, now: Moment) -> Operation:
         """Return the operation, marked as complete if the leader has responded."""
-        server = self.servers[operation.client]
+        server = self.all_servers[operation.client]
         if operation.ended is not None or not server.leads() or operation.term != server.term:
             return operation
         if operation.value is not None:

@@ -10,7 +10,7 @@ protocol never reads one, and the state machine passes over those up to `discard
 
 from __future__ import annotations
 
-from typing import Annotated
+from typing import TYPE_CHECKING, Annotated
 
 from ...invariants.snapshots import snapshot_sound
 from ..language import (
@@ -35,6 +35,7 @@ from ..language import (
     vacuous_unless,
     volatile,
 )
+from ..language.protocol import ProcessesOf
 from ._messages import AppendEntries, AppendReply, Index, Log, Term, Value
 from .raft import Raft, Server
 
@@ -159,6 +160,8 @@ class RaftCompaction(Raft):
     """Raft whose servers take snapshots and install those of their leaders."""
 
     servers: Cluster[CompactingServer] = cluster(2)
+    if TYPE_CHECKING:
+        all_servers: ProcessesOf[CompactingServer]
     crashes: int = 1
     sizes: Sizes = (
         Size(
@@ -190,7 +193,7 @@ class RaftCompaction(Raft):
         """Include the indices of snapshots."""
         return (
             super().has_valid_indices()
-            and all(server.snapshot <= server.commit <= server.last_index() for server in self.servers)
+            and all(server.snapshot <= server.commit <= server.last_index() for server in self.all_servers)
             and all(
                 self.is_in_leader_log(m.sender, m.message.term, len(m.message.state))
                 for m in self.under_way(InstallSnapshot)
@@ -199,11 +202,11 @@ class RaftCompaction(Raft):
 
     def snapshots(self) -> tuple[Log, ...]:
         """Return the entries covered by each server's snapshot."""
-        return tuple(server.log[: server.snapshot] for server in self.servers)
+        return tuple(server.log[: server.snapshot] for server in self.all_servers)
 
     def has_applied(self) -> bool:
         """Return whether some state machine has applied a command."""
-        return any(len(server.machine) > 0 for server in self.servers)
+        return any(len(server.machine) > 0 for server in self.all_servers)
 
     @invariant
     @vacuous_unless(has_applied)
@@ -216,5 +219,5 @@ class RaftCompaction(Raft):
         return all(
             server.machine == tuple(entry.value for entry in server.log[: server.last_applied])
             and server.last_applied <= server.commit
-            for server in self.servers
+            for server in self.all_servers
         )

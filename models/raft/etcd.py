@@ -13,7 +13,7 @@ these observable differences from figure 2 of the paper. Names in backquotes ref
 
 from __future__ import annotations
 
-from typing import Annotated
+from typing import TYPE_CHECKING, Annotated
 
 from ...invariants.logs import committed_is_durable, next_after_match, quorum_log
 from ..language import (
@@ -37,6 +37,7 @@ from ..language import (
     search_bound,
     volatile,
 )
+from ..language.protocol import ProcessesOf
 from ._configurations import ConfiguredRaft
 from ._etcd_members import AppliesChanges
 from ._etcd_messages import Append, Heartbeat, Snapshot
@@ -183,6 +184,8 @@ class EtcdRaft(Raft):
     """Raft as implemented by etcd. A log has at most `changes` configurations."""
 
     servers: Cluster[EtcdServer] = cluster(3)
+    if TYPE_CHECKING:
+        all_servers: ProcessesOf[EtcdServer]
     messages: int = 3
     changes: int = search_bound(0)
     sizes: Sizes = (
@@ -209,12 +212,12 @@ class EtcdRaft(Raft):
 
     def has_live_quorum(self) -> bool:
         """Also require a live majority of each configuration that has yet to be applied."""
-        up = frozenset(server.id for server in self.servers if not is_down(server))
-        pending = (configuration.voters for server in self.servers for configuration in server.configurations)
+        up = frozenset(server.id for server in self.all_servers if not is_down(server))
+        pending = (configuration.voters for server in self.all_servers for configuration in server.configurations)
         return super().has_live_quorum() and all(2 * len(voters & up) > len(voters) for voters in pending)
 
     def has_recovered_under(self, leader: Server) -> bool:
         """Also require that the leader has applied its last configuration, and that this is not joint."""
-        server = self.servers[leader.id]
+        server = self.all_servers[leader.id]
         is_settled = server.may_change() and server.in_force().voters == server.in_force().outgoing
         return is_settled and super().has_recovered_under(leader)

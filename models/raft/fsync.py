@@ -7,6 +7,7 @@ replies, and a change can move or add sync points.
 
 from __future__ import annotations
 
+from ...invariants.members import length_of
 from ..language import Cluster, Figures, Ref, Size, Sizes, cluster, explanation, invariant, sync
 from ._messages import AppendEntries, RequestVote, Vote
 from .raft import Raft, Server
@@ -53,7 +54,7 @@ class FsyncRaft(Raft):
     sizes: Sizes = (Size("small", {"messages": 3}, symmetric=Figures(905_856, 4_474_930, 42)),)
 
     @invariant
-    @explanation("{server} has commit index {server.commit}, but its log ends at index {len(server.log)}")
+    @explanation("{server} has commit index {server.commit}, but its log ends at index {length_of(server)}")
     def commit_within_log(self) -> bool:
         """A server has every entry up to its commit index, also after a restart."""
-        return all(server.commit <= len(server.log) for server in self.servers)
+        return all(server.commit <= length_of(server) for server in self.all_servers)

@@ -7,7 +7,10 @@ are active. They differ after C-old,new and are equal after C-new.
 
 from __future__ import annotations
 
+from typing import TYPE_CHECKING
+
 from ..language import Cluster, Figures, Size, Sizes, action, cluster, in_phase, operator_action, require
+from ..language.protocol import ProcessesOf
 from ._configurations import ConfiguredRaft, ConfiguredServer, Majorities, Members
 from ._messages import Value
 from .raft import Server
@@ -49,6 +52,8 @@ class JointRaft(ConfiguredRaft):
     """Raft with joint consensus; a log has at most `changes` configurations, two for each change."""
 
     servers: Cluster[JointServer] = cluster(2)
+    if TYPE_CHECKING:
+        all_servers: ProcessesOf[JointServer]
 
     sizes: Sizes = (
         Size(
@@ -72,4 +77,4 @@ class JointRaft(ConfiguredRaft):
 
     def has_recovered_under(self, leader: Server) -> bool:
         """Also require that the leader has left the joint configuration."""
-        return super().has_recovered_under(leader) and not self.servers[leader.id].is_joint()
+        return super().has_recovered_under(leader) and not self.all_servers[leader.id].is_joint()

@@ -8,6 +8,8 @@ The initial configuration contains the first `founders` servers. The others star
 
 from __future__ import annotations
 
+from typing import TYPE_CHECKING
+
 from ..language import (
     Cluster,
     Figures,
@@ -24,6 +26,7 @@ from ..language import (
     require,
     volatile,
 )
+from ..language.protocol import ProcessesOf
 from ._configurations import Members
 from ._messages import Value
 from .membership import MembershipRaft, MembershipServer
@@ -73,6 +76,8 @@ class LearnersRaft(MembershipRaft):
     """Raft with learners. The first `founders` servers form the initial configuration."""
 
     servers: Cluster[LearnerServer] = cluster(2)
+    if TYPE_CHECKING:
+        all_servers: ProcessesOf[LearnerServer]
     founders: int = 1
 
     sizes: Sizes = (
@@ -88,5 +93,5 @@ class LearnersRaft(MembershipRaft):
 
     def has_recovered_under(self, leader: Server) -> bool:
         """Also require that the leader's live learners have caught up."""
-        learners = [self.servers[learner] for learner in self.servers[leader.id].learners]
+        learners = [self.all_servers[learner] for learner in self.all_servers[leader.id].learners]
         return super().has_recovered_under(leader) and all(s.commit >= leader.commit or is_down(s) for s in learners)

@@ -9,6 +9,8 @@ clock drift. It excludes states in which a lease depends on an expired timer, so
 
 from __future__ import annotations
 
+from typing import TYPE_CHECKING
+
 from ...invariants.reads import lease_excludes_others
 from ..language import (
     Cluster,
@@ -27,6 +29,7 @@ from ..language import (
     timer,
     volatile,
 )
+from ..language.protocol import ProcessesOf
 from ._messages import RequestVote, Term
 from .raft import Raft, Server
 from .reads import Confirm, Confirmed, Read, ReadIndexRaft, ReadIndexServer
@@ -109,6 +112,8 @@ class LeaseRaft(ReadIndexRaft):
     """Raft whose leaders answer reads under a lease."""
 
     servers: Cluster[LeaseServer] = cluster(2)
+    if TYPE_CHECKING:
+        all_servers: ProcessesOf[LeaseServer]
     messages: int = 1
     # The lease replaces the heartbeat round for each read.
     invariants: Invariants = (*ReadIndexRaft.invariants, lease_excludes_others)
@@ -137,5 +142,7 @@ class LeaseRaft(ReadIndexRaft):
     def leases_end_first(self) -> bool:
         """A lease never depends on a follower whose election timer has expired."""
         return all(
-            leader.term in self.servers[voter].unexpired_terms() for leader in self.servers for voter in leader.lease
+            leader.term in self.all_servers[voter].unexpired_terms()
+            for leader in self.all_servers
+            for voter in leader.lease
         )

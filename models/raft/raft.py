@@ -37,6 +37,7 @@ from ...invariants.logs import (
     quorum_log,
     state_machine_safety,
 )
+from ...invariants.members import entries_of, has_entry_on_disk, has_prefix_on_disk, length_of
 from ...invariants.replication import committed_by_own_entry, confirmed_is_held, election_restriction
 from ..language import (
     Bag,
@@ -74,6 +75,7 @@ from ..language import (
     timer,
     volatile,
 )
+from ..language.protocol import ProcessesOf
 from ._lemmas import (
     appends_come_from_the_leader,
     indices_stay_in_the_log,
@@ -370,7 +372,7 @@ class Server(Process):
         return self.voted_for
 
     def stored(self) -> Log:
-        """Return the durable part of the log."""
+        """Return the entries that are on disk with their commands."""
         return self.log
 
 
@@ -397,6 +399,7 @@ class Raft(Protocol):
     """
 
     servers: Cluster[Server] = cluster(3)
+    all_servers = ProcessesOf(Server)  # with those of the clusters that a subclass adds
     terms: int = search_bound(2)
     entries: int = search_bound(1)
     requests: int = search_bound(1)
@@ -469,20 +472,20 @@ class Raft(Protocol):
     @history
     def remember(self, before: Raft) -> None:
         """Count requests, and record leaders and commits in the history variables."""
-        pairs = zip(before.servers, self.servers, strict=True)
-        self.requested += sum(max(0, len(new.log) - len(old.log)) for old, new in pairs if new.leads())
-        self.led |= frozenset((server.term, server.id) for server in self.servers if server.leads())
+        pairs = zip(before.all_servers, self.all_servers, strict=True)
+        self.requested += sum(max(0, length_of(new) - length_of(old)) for old, new in pairs if new.leads())
+        self.led |= frozenset((server.term, server.id) for server in self.all_servers if server.leads())
         self.committed |= frozenset(
             Committed(index, entry, server.term)
-            for server in self.servers
-            for index, entry in enumerate(server.log[: server.commit], 1)
+            for server in self.all_servers
+            for index, entry in enumerate(entries_of(server)[: server.commit], 1)
             if not self.was_committed(index)
         )
 
     def has_live_quorum(self) -> bool:
         """Return whether the servers that are up form a quorum in every server's configuration."""
-        up = frozenset(server.id for server in self.servers if not is_down(server))
-        return len(up) == len(self.servers) or all(server.is_quorum(up) for server in self.servers)
+        up = frozenset(server.id for server in self.all_servers if not is_down(server))
+        return len(up) == len(self.all_servers) or all(server.is_quorum(up) for server in self.all_servers)
 
     @recovery_goal(
         when=has_live_quorum, down=2, probe=True, resets_timer=hears_from_leader, headroom=("terms", "entries")
@@ -490,7 +493,7 @@ class Raft(Protocol):
     def commits_again(self) -> bool:
         """Once faults stop, a leader commits a new request on every voter that is up."""
         leader = max(
-            (server for server in self.servers if server.leads()), key=lambda server: server.term, default=None
+            (server for server in self.all_servers if server.leads()), key=lambda server: server.term, default=None
         )
         return leader is not None and self.has_recovered_under(leader)
 
@@ -498,18 +501,18 @@ class Raft(Protocol):
         """Return whether the leader's log ends in its own term, and all its live voters have committed that log."""
         return leader.last_term() == leader.term and all(
             server.commit >= leader.last_index() or is_down(server) or not can_vote(leader, server.id)
-            for server in self.servers
+            for server in self.all_servers
         )
 
     @recovery_goal(when=has_live_quorum, idle=True, resets_timer=hears_from_leader, headroom=("terms", "entries"))
     def catches_up_when_idle(self) -> bool:
         """Once faults stop, every voter that is up commits what the leader has, without a new request."""
         leader = max(
-            (server for server in self.servers if server.leads()), key=lambda server: server.term, default=None
+            (server for server in self.all_servers if server.leads()), key=lambda server: server.term, default=None
         )
         return leader is not None and all(
             server.commit >= leader.commit or is_down(server) or not can_vote(leader, server.id)
-            for server in self.servers
+            for server in self.all_servers
         )
 
     def was_committed(self, index: Index) -> bool:
@@ -525,7 +528,7 @@ class Raft(Protocol):
         under_way = frozenset((m.message.term, m.sender, m.to) for m in self.under_way(Vote) if m.message.granted)
         counted = frozenset(
             (server.term, voter, server.id)
-            for server in self.servers
+            for server in self.all_servers
             if server.role is not Role.FOLLOWER
             for voter in server.votes
         )
@@ -542,8 +545,8 @@ class Raft(Protocol):
                 max(s.next_index[peer.id] - 1, s.match_index[peer.id]) <= s.last_index()
                 if s.leads()
                 else s.match_index[peer.id] <= (0 if s.role is Role.FOLLOWER else s.last_index())
-                for s in self.servers
-                for peer in self.servers
+                for s in self.all_servers
+                for peer in self.all_servers
             )
             and all(
                 self.is_in_leader_log(m.sender, m.message.term, m.message.previous + len(m.message.entries))
@@ -558,7 +561,7 @@ class Raft(Protocol):
 
     def is_in_leader_log(self, leader: Ref[Server], term: Term, index: int) -> bool:
         """Return whether a server leads a term with a log that reaches an index, or can no longer lead it."""
-        server = self.servers[leader]
+        server = self.all_servers[leader]
         if server.term != term:
             return server.term > term
         return index <= server.last_index() if server.leads() else server.role is not Role.CANDIDATE
@@ -569,13 +572,17 @@ class Raft(Protocol):
             (m.message.term, m.sender, m.message.match)
             for m in self.under_way(AppendReply)
             if m.message.success
-            and self.servers[m.sender].term == m.message.term
-            and not has_lost_writes(self.servers[m.sender])
+            and self.all_servers[m.sender].term == m.message.term
+            and not has_lost_writes(self.all_servers[m.sender])
         )
 
     def stored_by(self, process: Ref[Server]) -> Log:
         """Return the durable part of a server's log."""
-        return self.servers[process].stored()
+        return self.all_servers[process].stored()
+
+    def stores_prefix(self, process: Ref[Server], log: Log, length: int) -> bool:
+        """Return whether a server has a log on disk up to `length`, as far as it keeps entries."""
+        return has_prefix_on_disk(self.all_servers[process], self.stored_by(process), log, length)
 
     def commitments(self) -> frozenset[Committed]:
         """Return the first entry committed at each index, with the term of the commit."""
@@ -583,18 +590,18 @@ class Raft(Protocol):
 
     def leader_logs(self) -> tuple[tuple[Ref[Server], Term, Log], ...]:
         """Return (leader, term, log) for each current leader."""
-        return tuple((server.id, server.term, server.log) for server in self.servers if server.leads())
+        return tuple((server.id, server.term, entries_of(server)) for server in self.all_servers if server.leads())
 
     def is_stored(self, committed: Committed) -> bool:
         """Return whether a quorum would still have a committed entry after a crash, had no server lost writes."""
         index = committed.index
         holders = frozenset(
             server.id
-            for server in self.servers
-            if server.stored()[index - 1 : index] == (committed.entry,) or has_lost_writes(server)
+            for server in self.all_servers
+            if has_entry_on_disk(server, self.stored_by(server.id), index, committed.entry) or has_lost_writes(server)
         )
-        return any(server.is_quorum(holders) for server in self.servers)
+        return any(server.is_quorum(holders) for server in self.all_servers)
 
     def committed_logs(self) -> tuple[Log, ...]:
         """Return the committed prefix of each server's log."""
-        return tuple(server.log[: server.commit] for server in self.servers)
+        return tuple(entries_of(server)[: server.commit] for server in self.all_servers)

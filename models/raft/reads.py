@@ -10,7 +10,7 @@ all earlier ones. Entries are applied on commit, so reads never wait for the sta
 
 from __future__ import annotations
 
-from typing import Annotated
+from typing import TYPE_CHECKING, Annotated
 
 from ...invariants.reads import read_confirmed, read_covers_predecessors, read_current
 from ..language import (
@@ -36,6 +36,7 @@ from ..language import (
     search_bound,
     volatile,
 )
+from ..language.protocol import ProcessesOf
 from ._messages import Index, Term
 from .raft import Raft, Server
 
@@ -152,6 +153,8 @@ class ReadIndexRaft(Raft):
     """Raft with ReadIndex. Clients invoke at most `reads` reads."""
 
     servers: Cluster[ReadIndexServer] = cluster(2)
+    if TYPE_CHECKING:
+        all_servers: ProcessesOf[ReadIndexServer]
     reads: int = search_bound(1)
     sizes: Sizes = (
         Size(
@@ -184,11 +187,11 @@ class ReadIndexRaft(Raft):
         committed = max((committed.index for committed in before.committed), default=0)
         begun = frozenset(
             Floor(new.id, new.asked, committed)
-            for old, new in zip(before.servers, self.servers, strict=True)
+            for old, new in zip(before.all_servers, self.all_servers, strict=True)
             if new.asked > old.asked
         )
         self.invoked += len(begun)
-        self.floors = begun | frozenset(f for f in self.floors if f.number <= self.servers[f.server].asked)
+        self.floors = begun | frozenset(f for f in self.floors if f.number <= self.all_servers[f.server].asked)
 
     def appends_in_flight(self) -> frozenset[tuple[Term, Ref[Server], Ref[Server]]]:
         """Include the heartbeats that confirm reads."""
@@ -197,13 +200,13 @@ class ReadIndexRaft(Raft):
 
     def has_valid_indices(self) -> bool:
         """Include the first committed entry. Later ones would need Leader Completeness."""
-        return super().has_valid_indices() and all(s.last_index() > 0 for s in self.servers if s.commit > 0)
+        return super().has_valid_indices() and all(s.last_index() > 0 for s in self.all_servers if s.commit > 0)
 
     def answers(self) -> frozenset[tuple[Ref[Server], Index, Index]]:
         """Return (server, required index, returned index) for each read answered by a current leader."""
         return frozenset(
             (floor.server, floor.index, read.index)
             for floor in self.floors
-            for read in self.servers[floor.server].answered
+            for read in self.all_servers[floor.server].answered
             if read.number == floor.number
         )

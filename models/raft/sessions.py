@@ -76,4 +76,4 @@ class SessionRaft(Raft):
 
     def has_valid_indices(self) -> bool:
         """Include the first committed entry. Later ones would need Leader Completeness."""
-        return super().has_valid_indices() and all(s.last_index() > 0 for s in self.servers if s.commit > 0)
+        return super().has_valid_indices() and all(s.last_index() > 0 for s in self.all_servers if s.commit > 0)

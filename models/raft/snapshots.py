@@ -8,7 +8,10 @@ Like `log`, `configurations` also keeps what a snapshot covers, so that properti
 
 from __future__ import annotations
 
+from typing import TYPE_CHECKING
+
 from ..language import Cluster, Figures, Ref, Size, Sizes, cluster, message, require
+from ..language.protocol import ProcessesOf
 from ._configurations import Configurations, ConfiguredServer
 from ._messages import Entry, Index
 from .compaction import InstallSnapshot, RaftCompaction
@@ -68,6 +71,8 @@ class SnapshotRaft(MembershipRaft, RaftCompaction):
     """Raft with a state machine, snapshots and single-server membership changes."""
 
     servers: Cluster[SnapshotServer] = cluster(2)
+    if TYPE_CHECKING:
+        all_servers: ProcessesOf[SnapshotServer]
 
     crashes: int = 0
     sizes: Sizes = (

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
+from ...invariants.members import entries_of
 from ..language import Map, Ref, derived, only, refines
 from ..zab import Server, Txn, Zab
 from .committed_log import CommittedLog
@@ -19,7 +20,7 @@ class RefinedZab(Zab):
     def is_one_log(self, spec: Any) -> None:
         """The servers commit prefixes of one log that only grows."""
         spec.log = self.first_committed()
-        spec.known = Map({server.id: server.log[: server.commit] for server in self.servers})
+        spec.known = Map({server.id: entries_of(server)[: server.commit] for server in self.all_servers})
 
     @is_one_log.steps
     def log_steps(self, after: RefinedZab, spec: Any) -> None:
@@ -27,13 +28,15 @@ class RefinedZab(Zab):
         if len(after.committed) > len(self.committed):
             for txn in after.first_committed()[len(spec.log) :]:
                 spec.append(txn)
-        server = only((new.id for new in after.servers if new.commit != self.servers[new.id].commit), default=None)
+        server = only(
+            (new.id for new in after.all_servers if new.commit != self.all_servers[new.id].commit), default=None
+        )
         if server is None:
             return
-        if after.servers[server].commit == 0:
+        if after.all_servers[server].commit == 0:
             spec.restart(server)
         else:
-            spec.learn(server, after.servers[server].commit)
+            spec.learn(server, after.all_servers[server].commit)
 
     def first_committed(self) -> tuple[Txn, ...]:
         """Return the transactions in the history variable `committed`, in the order of their indices."""

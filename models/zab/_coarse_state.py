@@ -132,7 +132,9 @@ class CoarseState(Protocol):
     def committed_is_durable(self) -> bool:
         """Every committed transaction is on the disks of a quorum."""
         return all(
-            self.is_quorum(frozenset(i for i in self.domain(Peer) if self.log[i][c.index - 1 : c.index] == (c.entry,)))
+            self.is_quorum(
+                frozenset(i for i in self.domain(Peer) if self.stored_by(i)[c.index - 1 : c.index] == (c.entry,))
+            )
             for c in self.committed
         )
 

@@ -35,6 +35,11 @@ class Txn:
     zxid: Zxid
     value: Value
 
+    @property
+    def term(self) -> Epoch:
+        """The epoch, by which the properties compare it with a member that keeps no commands."""
+        return self.zxid.epoch
+
 
 Log = Annotated[tuple[Txn, ...], AtMost("transactions")]
 """A history: the transactions that a server has accepted, in order."""

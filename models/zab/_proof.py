@@ -8,6 +8,7 @@ later epoch begins with the committable ones.
 from __future__ import annotations
 
 from ...invariants import leader_completeness, state_machine_safety
+from ...invariants.members import entries_of, length_of
 from ...invariants.primary_order import prefix_consistency
 from ..language import Map, Ref, every, follows_from, ghost, history, lemma, only, proof_of, uses
 from ._messages import Ack, AckEpoch, AckLeader, Commit, CommitLeader, Epoch, Index, Log, NewLeader, Propose, Txn, Zxid
@@ -46,36 +47,36 @@ class AgreementProof(SingleLeaderProof):
         changed = only(
             (
                 new.id
-                for old, new in zip(before.servers, self.servers, strict=True)
-                if new.current_epoch != old.current_epoch or len(new.log) != len(old.log)
+                for old, new in zip(before.all_servers, self.all_servers, strict=True)
+                if new.current_epoch != old.current_epoch or length_of(new) != length_of(old)
             ),
             default=None,
         )
         if changed is not None:
-            old, new = before.servers[changed], self.servers[changed]
-            self.stored_in |= {new.id: self.stored_in[new.id] | {new.current_epoch: len(new.log)}}
+            old, new = before.all_servers[changed], self.all_servers[changed]
+            self.stored_in |= {new.id: self.stored_in[new.id] | {new.current_epoch: length_of(new)}}
             if new.leads():
-                self.epoch_log |= {new.current_epoch: new.log}
+                self.epoch_log |= {new.current_epoch: entries_of(new)}
                 if not old.leads():
                     self.begun |= {new.current_epoch}
-                    self.inherited |= {new.current_epoch: len(new.log)}
+                    self.inherited |= {new.current_epoch: length_of(new)}
 
     @history
     def record_decisions(self, before: Zab) -> None:
         """Record the commit index of a leader in the broadcast phase."""
-        pairs = zip(before.servers, self.servers, strict=True)
+        pairs = zip(before.all_servers, self.all_servers, strict=True)
         changed = only(
             (new.id for old, new in pairs if new.commit != old.commit or new.phase != old.phase), default=None
         )
         if changed is not None:
-            s = self.servers[changed]
+            s = self.all_servers[changed]
             if s.leads() and s.phase is Phase.BROADCAST:
                 self.decided |= {s.current_epoch: s.commit}
 
     @lemma
     def leaders_stay_in_their_epoch(self) -> bool:
         """A server that has led an epoch has that current epoch or a later one."""
-        return all(0 < epoch <= self.servers[leader].current_epoch for epoch, leader in self.led)
+        return all(0 < epoch <= self.all_servers[leader].current_epoch for epoch, leader in self.led)
 
     @lemma
     def beginnings_are_recorded(self) -> bool:
@@ -87,7 +88,7 @@ class AgreementProof(SingleLeaderProof):
     def beginnings_close_earlier_epochs(self) -> bool:
         """A quorum has promised every epoch that has begun, or a later one."""
         return all(
-            self.is_replica_quorum(frozenset(s.id for s in self.servers if s.accepted_epoch >= epoch))
+            self.is_replica_quorum(frozenset(s.id for s in self.all_servers if s.accepted_epoch >= epoch))
             for epoch in self.begun
         )
 
@@ -115,19 +116,19 @@ class AgreementProof(SingleLeaderProof):
     @lemma
     def histories_follow_their_epoch(self) -> bool:
         """A server's history is a prefix of its current epoch's that includes the initial history."""
-        return all(self.is_history_of(s.current_epoch, s.log) for s in self.servers)
+        return all(self.is_history_of(s.current_epoch, entries_of(s)) for s in self.all_servers)
 
     @lemma
     def leaders_hold_the_epoch_log(self) -> bool:
         """A leader has all of its epoch's history, and adds to it and commits it only in the broadcast phase."""
         return all(
-            len(s.log) == len(self.epoch_log[s.current_epoch])
+            length_of(s) == len(self.epoch_log[s.current_epoch])
             and (
                 self.inherited[s.current_epoch] <= s.commit == self.decided[s.current_epoch]
                 if s.phase is Phase.BROADCAST
-                else len(s.log) == self.inherited[s.current_epoch] and self.decided[s.current_epoch] == 0
+                else length_of(s) == self.inherited[s.current_epoch] and self.decided[s.current_epoch] == 0
             )
-            for s in self.servers
+            for s in self.all_servers
             if s.leads()
         )
 
@@ -135,12 +136,12 @@ class AgreementProof(SingleLeaderProof):
     def stored_transactions_exist(self) -> bool:
         """A server has stored only transactions of epochs that it has reached, and the last record is its history."""
         return all(
-            self.stored_in[s.id][s.current_epoch] == len(s.log)
+            self.stored_in[s.id][s.current_epoch] == length_of(s)
             and all(
                 length <= len(self.epoch_log[epoch]) and (length == 0 or epoch <= s.current_epoch)
                 for epoch, length in self.stored_in[s.id].items()
             )
-            for s in self.servers
+            for s in self.all_servers
         )
 
     @lemma
@@ -148,11 +149,11 @@ class AgreementProof(SingleLeaderProof):
         """AckEpoch carries its sender's history, which is from an earlier epoch if the promise is new."""
         return all(
             m.message.held.epoch == s.current_epoch
-            and len(m.message.held.log) == len(s.log)
+            and len(m.message.held.log) == length_of(s)
             and self.is_history_of(m.message.held.epoch, m.message.held.log)
             and (not m.message.promises or s.current_epoch < s.accepted_epoch)
             for m in self.under_way(AckEpoch)
-            for s in self.servers
+            for s in self.all_servers
             if s.id == m.sender
         )
 
@@ -161,9 +162,9 @@ class AgreementProof(SingleLeaderProof):
         """In discovery, a leader keeps a real history from before its new epoch, and none older than its own."""
         return all(
             self.is_history_of(s.latest.epoch, s.latest.log)
-            and (s.latest.epoch, len(s.latest.log)) >= (s.current_epoch, len(s.log))
+            and (s.latest.epoch, len(s.latest.log)) >= (s.current_epoch, length_of(s))
             and (s.latest.epoch < s.accepted_epoch if self.has_proposed(s) else s.latest.epoch == s.current_epoch)
-            for s in self.servers
+            for s in self.all_servers
             if s.leader == s.id and s.phase is Phase.DISCOVERY
         )
 
@@ -172,7 +173,7 @@ class AgreementProof(SingleLeaderProof):
         """No follower that a leader has counted in discovery stored a more recent history before the new epoch."""
         return all(
             (epoch, length) <= (s.latest.epoch, len(s.latest.log))
-            for s in self.servers
+            for s in self.all_servers
             if s.phase is Phase.DISCOVERY
             for follower in s.joined
             for epoch, length in self.stored_in[follower].items()
@@ -192,8 +193,8 @@ class AgreementProof(SingleLeaderProof):
                     and any(m.sender == s.id and m.to == follower.id for m in self.under_way(NewLeader))
                 )
             )
-            for s in self.servers
-            for follower in self.servers
+            for s in self.all_servers
+            for follower in self.all_servers
             if follower.id in s.joined and follower.leader == s.id
         )
 
@@ -201,20 +202,20 @@ class AgreementProof(SingleLeaderProof):
     def new_leader_carries_the_history(self) -> bool:
         """NewLeader carries a history of its sender's epoch that is no shorter than what the receiver stored in it."""
         return all(
-            m.message.epoch == self.servers[m.sender].current_epoch
+            m.message.epoch == self.all_servers[m.sender].current_epoch
             and self.is_history_of(m.message.epoch, m.message.log)
             and self.stored_in[m.to][m.message.epoch] <= len(m.message.log)
             for m in self.under_way(NewLeader)
-            if self.servers[m.to].leader == m.sender
+            if self.all_servers[m.to].leader == m.sender
         )
 
     @lemma
     def proposals_copy_the_epoch_log(self) -> bool:
         """Propose carries the transaction that its zxid has in the history of the sender's epoch."""
         return all(
-            self.is_proposal_of(self.servers[m.sender].current_epoch, m.message.txn)
+            self.is_proposal_of(self.all_servers[m.sender].current_epoch, m.message.txn)
             for m in self.under_way(Propose)
-            if self.servers[m.to].leader == m.sender
+            if self.all_servers[m.to].leader == m.sender
         )
 
     @lemma
@@ -231,8 +232,8 @@ class AgreementProof(SingleLeaderProof):
             max(s.acked[follower.id], self.inherited[s.current_epoch]) <= self.stored_in[follower.id][s.current_epoch]
             if follower.id in s.synced
             else s.acked[follower.id] == 0
-            for s in self.servers
-            for follower in self.servers
+            for s in self.all_servers
+            for follower in self.all_servers
         )
 
     @lemma
@@ -278,7 +279,7 @@ class AgreementProof(SingleLeaderProof):
     def decisions_were_replicated(self) -> bool:
         """A quorum stored the transactions that an epoch's leader committed, in that epoch."""
         return all(
-            self.is_replica_quorum(frozenset(s.id for s in self.servers if self.stored_in[s.id][epoch] >= index))
+            self.is_replica_quorum(frozenset(s.id for s in self.all_servers if self.stored_in[s.id][epoch] >= index))
             for epoch, index in self.decided.items()
             if index > 0
         )
@@ -301,7 +302,9 @@ class AgreementProof(SingleLeaderProof):
     def commits_were_decided(self) -> bool:
         """A server's commit index was reached by the leader of its current epoch or of an earlier one."""
         return all(
-            s.commit <= len(s.log) and self.was_decided(s.current_epoch, s.commit) for s in self.servers if s.commit > 0
+            s.commit <= length_of(s) and self.was_decided(s.current_epoch, s.commit)
+            for s in self.all_servers
+            if s.commit > 0
         )
 
     @lemma
@@ -353,13 +356,13 @@ class AgreementProof(SingleLeaderProof):
 
     def confirms(self, follower: Ref[Server], leader: Ref[Server], zxid: Zxid) -> bool:
         """Return whether a follower is in its leader's epoch, with a history that reaches a zxid."""
-        s, epoch = self.servers[follower], self.servers[leader].current_epoch
-        return s.current_epoch == epoch and self.is_within(epoch, len(s.log), zxid)
+        s, epoch = self.all_servers[follower], self.all_servers[leader].current_epoch
+        return s.current_epoch == epoch and self.is_within(epoch, length_of(s), zxid)
 
     def announces(self, leader: Ref[Server], follower: Ref[Server], zxid: Zxid) -> bool:
         """Return whether a leader has committed a zxid, or the follower ignores it."""
-        s = self.servers[leader]
-        return self.servers[follower].leader != leader or self.is_within(s.current_epoch, s.commit, zxid)
+        s = self.all_servers[leader]
+        return self.all_servers[follower].leader != leader or self.is_within(s.current_epoch, s.commit, zxid)
 
     def inherits(self, epoch: Epoch, position: int, txn: Txn) -> bool:
         """Return whether an epoch's initial history has a transaction at a position, counting from 0."""
@@ -373,9 +376,11 @@ class AgreementProof(SingleLeaderProof):
     def is_committable(self, epoch: Epoch, position: int) -> bool:
         """Return whether a quorum has stored an epoch's history up to a position, or still can in that epoch."""
         return self.is_replica_quorum(
-            frozenset(s.id for s in self.servers if s.accepted_epoch <= epoch or position < self.stored_in[s.id][epoch])
+            frozenset(
+                s.id for s in self.all_servers if s.accepted_epoch <= epoch or position < self.stored_in[s.id][epoch]
+            )
         )
 
     def is_replica_quorum(self, members: frozenset[Ref[Server]]) -> bool:
         """Return whether some server accepts these servers as a quorum."""
-        return any(s.is_quorum(members) for s in self.servers)
+        return any(s.is_quorum(members) for s in self.all_servers)

@@ -36,7 +36,7 @@ class SingleLeaderProof(Zab):
     @history
     def record_promises(self, before: Zab) -> None:
         """Record the promise of a server that has accepted a new epoch."""
-        for old, new in zip(before.servers, self.servers, strict=True):
+        for old, new in zip(before.all_servers, self.all_servers, strict=True):
             if new.accepted_epoch != old.accepted_epoch and new.leader is not None:
                 self.promised_to |= {(new.accepted_epoch, new.id, new.leader)}
 
@@ -49,7 +49,7 @@ class SingleLeaderProof(Zab):
             and (s.leader == s.id or len(s.learners) == 0)
             and (self.has_proposed(s) or (len(s.joined) == 0 and not s.leads()))
             and (s.leads() or len(s.synced) == 0)
-            for s in self.servers
+            for s in self.all_servers
         )
 
     @lemma
@@ -58,7 +58,7 @@ class SingleLeaderProof(Zab):
         return all(
             s.current_epoch <= s.accepted_epoch
             and (not self.has_proposed(s) or (s.current_epoch == s.accepted_epoch) == s.leads())
-            for s in self.servers
+            for s in self.all_servers
         )
 
     @lemma
@@ -84,8 +84,8 @@ class SingleLeaderProof(Zab):
         """CEpoch goes from a follower to its leader, which has neither counted nor reset that connection."""
         return all(
             self.follows(m.sender, m.to)
-            and self.servers[m.to].leader == m.to
-            and m.sender not in self.servers[m.to].learners
+            and self.all_servers[m.to].leader == m.to
+            and m.sender not in self.all_servers[m.to].learners
             and not any(reset.sender == m.to and reset.to == m.sender for reset in self.under_way(Closed))
             and not any(reset.sender == m.to and reset.to == m.sender for reset in self.under_way(Elected))
             for m in self.under_way(CEpoch)
@@ -96,10 +96,10 @@ class SingleLeaderProof(Zab):
         """NewEpoch carries the epoch that its sender proposes, to a follower that has not answered."""
         return all(
             self.awaits_promise(m.sender, m.to)
-            and m.message.epoch == self.servers[m.sender].accepted_epoch
+            and m.message.epoch == self.all_servers[m.sender].accepted_epoch
             and not any(ack.sender == m.to and ack.to == m.sender for ack in self.under_way(AckEpoch))
             for m in self.under_way(NewEpoch)
-            if self.servers[m.to].leader == m.sender
+            if self.all_servers[m.to].leader == m.sender
         )
 
     @lemma
@@ -108,8 +108,8 @@ class SingleLeaderProof(Zab):
         return all(
             self.follows(m.sender, m.to)
             and self.awaits_promise(m.to, m.sender)
-            and self.servers[m.sender].accepted_epoch == self.servers[m.to].accepted_epoch
-            and (not m.message.promises or self.has_promised(m.sender, self.servers[m.to]))
+            and self.all_servers[m.sender].accepted_epoch == self.all_servers[m.to].accepted_epoch
+            and (not m.message.promises or self.has_promised(m.sender, self.all_servers[m.to]))
             for m in self.under_way(AckEpoch)
         )
 
@@ -118,14 +118,14 @@ class SingleLeaderProof(Zab):
         """NewLeader and Propose go to followers that have joined, and commits to those that are synchronised."""
         return (
             all(
-                self.servers[m.sender].leads() and m.to in self.servers[m.sender].joined
+                self.all_servers[m.sender].leads() and m.to in self.all_servers[m.sender].joined
                 for m in self.under_way(NewLeader)
-                if self.servers[m.to].leader == m.sender
+                if self.all_servers[m.to].leader == m.sender
             )
             and all(
-                self.servers[m.sender].phase is Phase.BROADCAST and m.to in self.servers[m.sender].joined
+                self.all_servers[m.sender].phase is Phase.BROADCAST and m.to in self.all_servers[m.sender].joined
                 for m in self.under_way(Propose)
-                if self.servers[m.to].leader == m.sender
+                if self.all_servers[m.to].leader == m.sender
             )
             and all(self.may_hear_commits(m.to, m.sender) for m in self.under_way(CommitLeader))
             and all(self.may_hear_commits(m.to, m.sender) for m in self.under_way(Commit))
@@ -135,7 +135,8 @@ class SingleLeaderProof(Zab):
     def acks_come_from_joined_followers(self) -> bool:
         """AckLeader and Ack come from followers that have joined a leader past discovery."""
         return all(self.has_joined(m.sender, m.to) for m in self.under_way(AckLeader)) and all(
-            self.has_joined(m.sender, m.to) and self.servers[m.to].phase is Phase.BROADCAST for m in self.under_way(Ack)
+            self.has_joined(m.sender, m.to) and self.all_servers[m.to].phase is Phase.BROADCAST
+            for m in self.under_way(Ack)
         )
 
     @lemma
@@ -144,14 +145,14 @@ class SingleLeaderProof(Zab):
         return (
             len(self.under_way(CEpoch, skip=1)) == 0
             and len(self.under_way(AckEpoch, skip=1)) == 0
-            and all(self.servers[m.to].leader != m.sender for m in self.under_way(NewEpoch, skip=1))
-            and all(self.servers[m.to].leader != m.sender for m in self.under_way(NewLeader, skip=1))
+            and all(self.all_servers[m.to].leader != m.sender for m in self.under_way(NewEpoch, skip=1))
+            and all(self.all_servers[m.to].leader != m.sender for m in self.under_way(NewLeader, skip=1))
         )
 
     @lemma
     def promises_are_stored(self) -> bool:
         """A server's accepted epoch is at least every epoch that it has promised."""
-        return all(epoch <= self.servers[voter].accepted_epoch for epoch, voter, _ in self.promised_to)
+        return all(epoch <= self.all_servers[voter].accepted_epoch for epoch, voter, _ in self.promised_to)
 
     @lemma
     def one_promise_per_epoch(self) -> bool:
@@ -159,7 +160,7 @@ class SingleLeaderProof(Zab):
         return all(
             (epoch, voter, other.id) not in self.promised_to
             for epoch, voter, leader in self.promised_to
-            for other in self.servers
+            for other in self.all_servers
             if other.id != leader
         )
 
@@ -168,7 +169,7 @@ class SingleLeaderProof(Zab):
         """In discovery, the leader and every follower that it has counted have promised its epoch."""
         return all(
             self.has_promised(voter, s)
-            for s in self.servers
+            for s in self.all_servers
             if self.has_proposed(s) and s.phase is Phase.DISCOVERY
             for voter in s.joined | {s.id}
         )
@@ -176,15 +177,17 @@ class SingleLeaderProof(Zab):
     @lemma
     def leaders_are_recorded(self) -> bool:
         """Every current leader is in the history variable."""
-        return all((s.current_epoch, s.id) in self.led for s in self.servers if s.leads())
+        return all((s.current_epoch, s.id) in self.led for s in self.all_servers if s.leads())
 
     @lemma
     def leaders_had_a_quorum(self) -> bool:
         """A quorum promised the epoch of every past or present leader to it."""
         return all(
-            s.is_quorum(frozenset(voter.id for voter in self.servers if (epoch, voter.id, s.id) in self.promised_to))
+            s.is_quorum(
+                frozenset(voter.id for voter in self.all_servers if (epoch, voter.id, s.id) in self.promised_to)
+            )
             for epoch, leader in self.led
-            for s in self.servers
+            for s in self.all_servers
             if s.id == leader
         )
 
@@ -204,28 +207,32 @@ class SingleLeaderProof(Zab):
 
     def follows(self, follower: Ref[Server], leader: Ref[Server]) -> bool:
         """Return whether a server regards another one as its leader."""
-        return follower != leader and self.servers[follower].leader == leader
+        return follower != leader and self.all_servers[follower].leader == leader
 
     def leads_another(self, leader: Ref[Server], peer: Ref[Server]) -> bool:
         """Return whether a server is a prospective or established leader, and is not the peer."""
-        return leader != peer and self.servers[leader].leader == leader
+        return leader != peer and self.all_servers[leader].leader == leader
 
     def has_left(self, server: Ref[Server], peer: Ref[Server]) -> bool:
         """Return whether a server keeps no connection to another one."""
-        return server != peer and self.servers[server].leader != peer and peer not in self.servers[server].learners
+        return (
+            server != peer and self.all_servers[server].leader != peer and peer not in self.all_servers[server].learners
+        )
 
     def awaits_promise(self, leader: Ref[Server], follower: Ref[Server]) -> bool:
         """Return whether a leader has proposed its epoch to a follower, and has received no answer."""
-        s = self.servers[leader]
+        s = self.all_servers[leader]
         return self.has_proposed(s) and follower in s.learners and follower not in s.joined
 
     def has_joined(self, follower: Ref[Server], leader: Ref[Server]) -> bool:
         """Return whether a follower is connected to a leader past discovery, which has its AckEpoch."""
         return (
-            self.follows(follower, leader) and self.servers[leader].leads() and follower in self.servers[leader].joined
+            self.follows(follower, leader)
+            and self.all_servers[leader].leads()
+            and follower in self.all_servers[leader].joined
         )
 
     def may_hear_commits(self, follower: Ref[Server], leader: Ref[Server]) -> bool:
         """Return whether a server ignores a leader, or is synchronised with it in the broadcast phase."""
-        s = self.servers[leader]
-        return self.servers[follower].leader != leader or (s.phase is Phase.BROADCAST and follower in s.synced)
+        s = self.all_servers[leader]
+        return self.all_servers[follower].leader != leader or (s.phase is Phase.BROADCAST and follower in s.synced)

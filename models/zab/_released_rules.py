@@ -1,4 +1,4 @@
-"""Earlier properties of the election and synchronisation models, by which stored checkpoints identify them."""
+"""Earlier properties of the election model, by which stored checkpoints identify it."""
 
 from __future__ import annotations
 
@@ -7,11 +7,10 @@ from dataclasses import dataclass
 from ... import invariants
 from ..language import Protocol
 from ..language.protocol import Extension, with_extension
-from . import election, sync
+from . import election
 
 _RELEASED: dict[object, object] = {
     election.single_leader_per_epoch_ever: invariants.single_leader_per_epoch_ever,
-    sync.epoch_begun_with_history: invariants.epoch_begun_with_history,
 }
 
 

@@ -412,3 +412,7 @@ class Server(Process):
     def epoch(self) -> Epoch:
         """Return the current epoch (f.a)."""
         return self.current_epoch
+
+    def stored(self) -> Log:
+        """Return the transactions that are on disk with their commands."""
+        return self.log

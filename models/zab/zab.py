@@ -7,7 +7,7 @@ this module defines the network, faults and properties.
 
 from __future__ import annotations
 
-from typing import Annotated
+from typing import Annotated, cast
 
 from ...invariants import (
     commit_monotonic,
@@ -20,6 +20,7 @@ from ...invariants import (
     single_leader_per_epoch_ever,
     state_machine_safety,
 )
+from ...invariants.members import entries_of, has_entry_on_disk, has_prefix_on_disk, length_of
 from ...invariants.primary_order import (
     broadcast_agreement,
     epoch_begun_with_history,
@@ -59,6 +60,7 @@ from ..language import (
     search_bound,
     vacuous_unless,
 )
+from ..language.protocol import ProcessesOf
 from ._complaints import Complaint, acks_in_order, commits_in_order, proposals_in_order
 from ._messages import Ack, AckLeader, Epoch, Index, Log, Txn
 from ._server import Phase, Server
@@ -101,6 +103,7 @@ class Zab(Protocol):
     """
 
     servers: Cluster[Server] = cluster(3)
+    all_servers = ProcessesOf(Server)  # with those of the clusters that a subclass adds
     epochs: int = search_bound(1)
     transactions: int = search_bound(1)
     values: int = 1
@@ -164,20 +167,20 @@ class Zab(Protocol):
     @history
     def remember(self, before: Zab) -> None:
         """Count requests and timeouts, and record leaders, broadcasts and commits."""
-        pairs = tuple(zip(before.servers, self.servers, strict=True))
+        pairs = tuple(zip(before.all_servers, self.all_servers, strict=True))
         self.lost_patience += sum(1 for old, new in pairs if new.timed_out and not old.timed_out)
-        self.led |= frozenset((server.current_epoch, server.id) for server in self.servers if server.leads())
+        self.led |= frozenset((server.current_epoch, server.id) for server in self.all_servers if server.leads())
         self.broadcast |= frozenset(
             Broadcast(new.id, txn)
             for old, new in pairs
             if old.leads() and old.phase is Phase.BROADCAST
-            for txn in new.log[len(old.log) :]
+            for txn in entries_of(new)[length_of(old) :]
         )
         self.requested = len(self.broadcast)
         self.committed |= frozenset(
             Committed(index, txn, server.current_epoch)
-            for server in self.servers
-            for index, txn in enumerate(server.log[: server.commit], 1)
+            for server in self.all_servers
+            for index, txn in enumerate(entries_of(server)[: server.commit], 1)
             if not self.was_committed(index)
         )
 
@@ -194,16 +197,16 @@ class Zab(Protocol):
 
         A leader acts only when a follower replies, so the model does not cover a server that is a quorum by itself.
         """
-        up = frozenset(server.id for server in self.servers if not is_down(server))
-        return all(server.is_quorum(up) and not server.is_enough(frozenset()) for server in self.servers)
+        up = frozenset(server.id for server in self.all_servers if not is_down(server))
+        return all(server.is_quorum(up) and not server.is_enough(frozenset()) for server in self.all_servers)
 
     def has_established_leader(self, server: Server, senders: frozenset[Ref[Server]]) -> bool:
         """Return whether the server is, or follows, an established leader of the latest epoch that was promised.
 
         Pings are not modelled. If some server promised a later epoch, it can rejoin only after a new election.
         """
-        leader = None if server.leader is None else self.servers[server.leader]
-        latest = max(member.accepted_epoch for member in self.servers)
+        leader = None if server.leader is None else self.all_servers[server.leader]
+        latest = max(member.accepted_epoch for member in self.all_servers)
         return leader is not None and leader.leads() and leader.phase is Phase.BROADCAST and leader.epoch() == latest
 
     @recovery_goal(
@@ -216,23 +219,23 @@ class Zab(Protocol):
     def delivers_again(self) -> bool:
         """Once faults stop, a leader broadcasts a new transaction, and every server that is up delivers it."""
         leader = max(
-            (server for server in self.servers if server.leads()), key=lambda server: server.epoch(), default=None
+            (server for server in self.all_servers if server.leads()), key=lambda server: server.epoch(), default=None
         )
         return (
             leader is not None
-            and leader.last_zxid(leader.log).epoch == leader.epoch()
-            and all(server.commit >= len(leader.log) or is_down(server) for server in self.servers)
+            and leader.last_zxid(entries_of(leader)).epoch == leader.epoch()
+            and all(server.commit >= length_of(leader) or is_down(server) for server in self.all_servers)
         )
 
     def is_on_a_quorum(self, committed: Committed) -> bool:
         """Return whether the servers that store the transaction form a quorum, by any server's rule."""
-        at = committed.index
         storing = frozenset(
             server.id
-            for server in self.servers
-            if server.log[at - 1 : at] == (committed.entry,) or has_lost_writes(server)
+            for server in self.all_servers
+            if has_entry_on_disk(server, self.stored_by(server.id), committed.index, committed.entry)
+            or has_lost_writes(server)
         )
-        return any(server.is_quorum(storing) for server in self.servers)
+        return any(server.is_quorum(storing) for server in self.all_servers)
 
     @recovery_goal(
         when=has_live_quorum, idle=True, resets_timer=has_established_leader, headroom=("epochs", "transactions")
@@ -240,12 +243,12 @@ class Zab(Protocol):
     def catches_up_when_idle(self) -> bool:
         """Once faults stop, every server that is up delivers the leader's history, without a new transaction."""
         leader = max(
-            (server for server in self.servers if server.leads()), key=lambda server: server.epoch(), default=None
+            (server for server in self.all_servers if server.leads()), key=lambda server: server.epoch(), default=None
         )
         return (
             leader is not None
             and leader.phase is Phase.BROADCAST
-            and all(server.commit >= len(leader.log) or is_down(server) for server in self.servers)
+            and all(server.commit >= length_of(leader) or is_down(server) for server in self.all_servers)
         )
 
     def was_committed(self, index: Index) -> bool:
@@ -254,7 +257,7 @@ class Zab(Protocol):
 
     def complaints(self) -> frozenset[Complaint]:
         """Return the ordering errors that servers have detected."""
-        return frozenset(server.complaint for server in self.servers if server.complaint is not None)
+        return frozenset(server.complaint for server in self.all_servers if server.complaint is not None)
 
     def leaders_ever(self) -> frozenset[tuple[Epoch, Ref[Server]]]:
         """Return every (epoch, leader) pair so far."""
@@ -266,8 +269,8 @@ class Zab(Protocol):
 
     def delivered_by(self, process: Ref[Server]) -> Log:
         """Return the transactions that a server has delivered."""
-        server = self.servers[process]
-        return server.log[: server.commit]
+        server = self.all_servers[process]
+        return cast("Log", entries_of(server)[: server.commit])
 
     def commitments(self) -> frozenset[Committed]:
         """Return the first transaction committed at each index, with the epoch of the commit."""
@@ -275,30 +278,36 @@ class Zab(Protocol):
 
     def leader_logs(self) -> tuple[tuple[Ref[Server], Epoch, Log], ...]:
         """Return (leader, epoch, history) for each current leader."""
-        return tuple((server.id, server.current_epoch, server.log) for server in self.servers if server.leads())
+        return tuple(
+            (server.id, server.current_epoch, entries_of(server)) for server in self.all_servers if server.leads()
+        )
 
     def promised_epochs(self) -> tuple[Epoch, ...]:
         """Return the last epoch that each server has promised."""
-        return tuple(server.accepted_epoch for server in self.servers)
+        return tuple(server.accepted_epoch for server in self.all_servers)
 
     def confirmations(self) -> frozenset[tuple[Epoch, Ref[Server], Index]]:
         """Return the acknowledgements in flight on open connections as (epoch, follower, index)."""
         acks = frozenset((m.sender, m.to, m.message.zxid) for m in self.under_way(Ack))
         initial = frozenset((m.sender, m.to, m.message.zxid) for m in self.under_way(AckLeader))
         return frozenset(
-            (self.servers[leader].current_epoch, follower, self.servers[leader].index_of(zxid))
+            (self.all_servers[leader].current_epoch, follower, self.all_servers[leader].index_of(zxid))
             for follower, leader, zxid in acks | initial
-            if not has_lost_writes(self.servers[follower])
+            if not has_lost_writes(self.all_servers[follower])
         )
 
     def stored_by(self, process: Ref[Server]) -> Log:
         """Return the history that a server has on disk."""
-        return self.servers[process].log
+        return self.all_servers[process].stored()
+
+    def stores_prefix(self, process: Ref[Server], log: Log, length: int) -> bool:
+        """Return whether a server has a history on disk up to `length`, as far as it keeps transactions."""
+        return has_prefix_on_disk(self.all_servers[process], self.stored_by(process), log, length)
 
     def histories(self) -> tuple[tuple[Epoch, Log], ...]:
         """Return the current epoch and durable history of each server."""
-        return tuple((server.current_epoch, server.log) for server in self.servers)
+        return tuple((server.current_epoch, self.stored_by(server.id)) for server in self.all_servers)
 
     def committed_logs(self) -> tuple[Log, ...]:
         """Return the transactions that each server has delivered."""
-        return tuple(server.log[: server.commit] for server in self.servers)
+        return tuple(entries_of(server)[: server.commit] for server in self.all_servers)

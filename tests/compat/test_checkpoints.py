@@ -52,7 +52,7 @@ def assert_not_trusted(name):
 
 
 def is_computed_again(release, name):
-    return release == FORMAT_1 or name == "lease"  # its servers have since gained a ghost field
+    return release == FORMAT_1 or name in ("lease", "raft-any", "candidate")  # Raft's properties have changed since
 
 
 @pytest.mark.parametrize(("release", "name"), STORED)

@@ -15,6 +15,7 @@ GUIDES = [
     "docs/how-it-works.md",
     "docs/quick-reference.md",
     "docs/change.md",
+    "docs/members.md",
     "docs/databases.md",
     "docs/refinement.md",
     "docs/faults.md",
@@ -50,7 +51,7 @@ def test_no_two_files_have_one_name():
     assert [name for name, count in counts.items() if count > 1] == []
 
 
-@thin("README.md")
+@thin("README.md", "docs/members.md")
 @pytest.mark.parametrize("page", GUIDES)
 def test_commands_print_the_documented_output(page):
     assert_console_examples(page)

@@ -39,6 +39,7 @@ from quorate.models.raft.steady import SteadyRaft
 from quorate.models.raft.steady_transfer import SteadyTransferRaft
 from quorate.models.raft.timed_lease import TimedLeaseRaft
 from quorate.models.raft.transfer import TransferRaft, TransferServer
+from quorate.models.raft.witness import WitnessRaft
 from quorate.models.registers.abd import ABD
 from quorate.models.registers.chain import Chain
 from quorate.models.two_phase_commit import Local, TwoPhaseCommit
@@ -325,6 +326,12 @@ def raft_machine_from_snapshot(p: MachineRaft) -> bool:
 def raft_commits_after_crash(p: FsyncRaft) -> bool:
     """Goal: an entry is committed although a candidate has crashed."""
     return not (p.committed and any(server.voted_for == server.id and not server.stands() for server in p.servers))
+
+
+@goal(WitnessRaft, 7, terms=1, messages=3)
+def raft_witness_commits(p: WitnessRaft) -> bool:
+    """Goal: an entry is committed although only the leader has its command."""
+    return not (p.committed and sum(len(server.log) for server in p.servers) == 1)
 
 
 @goal(Kafka, 12, epochs=1, crashes=0)

@@ -287,15 +287,29 @@ def call_methods(
     arguments: tuple[ir.Expr, ...],
 ) -> ir.Expr:
     """Build a call that dispatches to the method `name` of each class."""
-    place, lowered = scope.place(node), []
+    functions = {}
     for cls in classes:
         method = find_method(cls, name)
         if method is None:
             raise _attribute_error(scope, node, cls.__name__, name, scope.compiler.symbols.names(cls))
+        functions[cls] = method[0]
+    return call_for_each_class(scope, node, owner, functions, arguments)
+
+
+def call_for_each_class(
+    scope: LocalScope,
+    node: ast.expr,
+    owner: ir.Expr,
+    functions: dict[type, FunctionType],
+    arguments: tuple[ir.Expr, ...],
+) -> ir.Expr:
+    """Build a call that runs the function of the owner's class as a method."""
+    place, lowered = scope.place(node), []
+    for cls, method in functions.items():
         one: ir.Type = ir.ProtocolT(scope.compiler.symbols.protocol)
         if isinstance(owner.type, ir.ProcessT):
             one = ir.ProcessT(tuple(c for c in owner.type.classes if c is cls))
-        lowered.append(_compile_method(scope, node, method[0], one, tuple(a.type for a in arguments)))
+        lowered.append(_compile_method(scope, node, method, one, tuple(a.type for a in arguments)))
     joined = ir.join_all([function.returns for function in lowered])
     if joined is None:
         details = {"left": ir.describe(lowered[0].returns), "right": ir.describe(lowered[-1].returns)}

@@ -8,12 +8,14 @@ import functools
 import inspect
 import itertools
 import sys
+from collections.abc import Callable
 from enum import Enum
 from types import FunctionType, MethodType
 from typing import NewType, cast
 
 from ....models.language import Fifo, Process, Protocol, Sent, Symbol, require, sync
 from ....models.language.faults import forging_faults
+from ....models.language.optional_methods import choice_of
 from ....models.language.records import is_named_tuple, is_record_like
 from ....models.language.values import has_every
 from ... import ir
@@ -36,7 +38,14 @@ from ..rewriting.closures import call_closure, closure_signature
 from ..scope import LocalScope, Signature
 from ..statements.variables import ClassArgument, Closure
 from .arguments import check_arguments, check_not_starred, expand_starred
-from .attributes import call_methods, call_value_method, interface_error, value_classes, wrap_method
+from .attributes import (
+    call_for_each_class,
+    call_methods,
+    call_value_method,
+    interface_error,
+    value_classes,
+    wrap_method,
+)
 from .builtins import BUILTINS, lower_replace
 from .collections import lower_collection_method
 from .evaluation import may_fail
@@ -110,6 +119,8 @@ def _static_call(scope: LocalScope, node: ast.Call, target: object, hint: ir.Typ
     known = BUILTINS.get(target) if isinstance(target, type) or callable(target) else None
     if known is not None:
         return known(scope, node, hint)
+    if choose := choice_of(target):
+        return _call_chosen(scope, node, choose)
     if isinstance(target, NewType):
         check_arguments(scope, node, 1, 1)
         return scope.expr(node.args[0], hint)
@@ -168,6 +179,20 @@ def _plain_call(scope: LocalScope, node: ast.Call, target: FunctionType) -> ir.E
     types = tuple(argument.type for argument in arguments)
     lowered = scope.compiler.function(target, None, types, scope.place(node))
     return ir.Call(scope.place(node), lowered.returns, (lowered.name,), None, arguments)
+
+
+def _call_chosen(scope: LocalScope, node: ast.Call, choose: Callable[[type], FunctionType]) -> ir.Expr:
+    """Translate a call of a helper with `@if_defined`, which is a method of each class of its first argument."""
+    owner = scope.non_optional(node.args[0])
+    classes = ir.owner_classes(owner.type)
+    functions = {}
+    for cls in classes:
+        function = choose(cls)
+        while choose_again := choice_of(function):
+            function = choose_again(cls)
+        functions[cls] = function
+    arguments = tuple(scope.expr(argument) for argument in node.args[1:])
+    return call_for_each_class(scope, node, owner, functions, arguments)
 
 
 def bind_arguments(scope: LocalScope, node: ast.Call, signature: Signature) -> tuple[ir.Expr, ...]:

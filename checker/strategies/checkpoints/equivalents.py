@@ -9,7 +9,6 @@ from ...ir import Program
 
 _RELEASED = {
     "quorate.models.zab.election": "quorate.models.zab._released_rules",
-    "quorate.models.zab.sync": "quorate.models.zab._released_rules",
 }
 """The module with the released code for each bundled one, by name, since the checker depends on no protocol."""
 

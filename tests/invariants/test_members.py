@@ -1,0 +1,243 @@
+"""The bundled properties see members that keep something other than whole entries in `log`, or say that they do not."""
+
+from __future__ import annotations
+
+from typing import Annotated, Any
+
+import pytest
+
+from quorate.checker import Verdict, check
+from quorate.invariants import election_restriction
+from quorate.models import raft, zab
+from quorate.models.language import (
+    AtMost,
+    Cluster,
+    Map,
+    Process,
+    Ref,
+    StepInvariants,
+    cluster,
+    durable,
+    every,
+    require,
+)
+from quorate.models.paxos import multi_paxos
+from quorate.models.paxos.multi_paxos import MultiPaxos, Replica
+from quorate.models.paxos.paxos import Ballot
+from quorate.models.raft.witness import Terms
+
+
+def search(protocol, *properties):
+    return check(protocol, properties=properties or None, exactly=True, engine="reference")
+
+
+def vacuous(result):
+    return {name for name, verdict in result.properties.items() if verdict is Verdict.INCONCLUSIVE}
+
+
+class Voter(raft.Server):
+    @property
+    def peers(self) -> frozenset[Ref[Any]]:
+        return self.members(raft.Server) - {self.id}
+
+    def is_quorum(self, members: frozenset[Ref[Any]]) -> bool:
+        return 2 * len(members) > len(self.members(raft.Server))
+
+
+class Unseen(Voter):
+    """A witness that does not tell the properties of its terms."""
+
+    marks: Terms = durable(())
+
+    def timeout(self) -> None:
+        require(False)
+
+    def last_index(self) -> raft.Index:
+        return len(self.marks)
+
+    def term_at(self, index: raft.Index) -> raft.Term:
+        return self.marks[index - 1] if index > 0 else 0
+
+    def replace_after(self, index: raft.Index, entries: raft.Log) -> None:
+        self.marks = self.marks[:index] + tuple(entry.term for entry in entries)
+
+
+class Witness(Unseen):
+    def logged_terms(self) -> Terms:
+        return self.marks
+
+    def stored_terms(self) -> Terms:
+        return self.marks
+
+
+class WithUnseen(raft.Raft):
+    servers: Cluster[Voter] = cluster(2)
+    witnesses: Cluster[Unseen] = cluster(1)
+
+
+def test_a_member_that_never_shows_an_entry_makes_the_properties_of_logs_vacuous():
+    names = {
+        "election_restriction",
+        "log_matching",
+        "log_terms",
+        "committed_prefix_agreement",
+        "committed_log_append_only",
+    }
+    result = search(WithUnseen(terms=1), *names)
+    assert result.verdict is Verdict.INCONCLUSIVE
+    assert vacuous(result) == names
+
+
+def test_a_member_that_acknowledges_what_it_does_not_show_is_a_violation():
+    assert search(WithUnseen(terms=1)).violation.name == "confirmed_is_held"
+
+
+def test_a_witness_in_a_second_cluster_exercises_and_keeps_every_property():
+    result = search(WithUnseen.with_process(Witness)(terms=1))
+    assert result.verdict is Verdict.HOLDS
+    assert not vacuous(result)
+
+
+class NeverWrites(Witness):
+    def stored_terms(self) -> Terms:
+        return ()
+
+
+class KeepsTheNextTerm(Witness):
+    def replace_after(self, index: raft.Index, entries: raft.Log) -> None:
+        self.marks = self.marks[:index] + tuple(entry.term + 1 for entry in entries)
+
+
+class CommitsTheNextTerm(KeepsTheNextTerm):
+    def follow_commit(self, m: raft.AppendEntries) -> None:
+        self.commit = len(self.marks)
+
+
+class DropsTermsOnCommit(Witness):
+    def accept(self, m: raft.AppendEntries) -> None:
+        if self.commit > 0:
+            self.marks = ()
+        else:
+            super().accept(m)
+
+
+@pytest.mark.parametrize(
+    ("witness", "name"),
+    [
+        (NeverWrites, "confirmed_is_held"),
+        (NeverWrites, "committed_is_durable"),
+        (KeepsTheNextTerm, "log_terms"),
+        (KeepsTheNextTerm, "match_sound"),
+        (KeepsTheNextTerm, "quorum_log"),
+        (KeepsTheNextTerm, "committed_by_own_entry"),
+        (CommitsTheNextTerm, "committed_prefix_agreement"),
+        (DropsTermsOnCommit, "committed_log_append_only"),
+    ],
+)
+def test_a_property_finds_a_bug_in_the_terms_of_a_witness(witness, name):
+    assert search(WithUnseen.with_process(witness)(servers=1, witnesses=1), name).violation.name == name
+
+
+class Arbiter(Process):
+    """It votes, but lacks the rest of the interface of `election_restriction`."""
+
+    def epoch(self) -> int:
+        return 0
+
+    def vote(self) -> Ref[raft.Server] | None:
+        return None
+
+
+class WithArbiter(raft.Raft):
+    arbiters: Cluster[Arbiter] = cluster(1)
+    step_invariants: StepInvariants = (election_restriction,)
+
+
+def test_a_voter_that_the_property_skips_makes_it_vacuous():
+    assert vacuous(search(WithArbiter(servers=2, terms=1), "election_restriction")) == {"election_restriction"}
+
+
+class RaftWithoutDisks(raft.Raft):
+    def stored_by(self, process: Ref[raft.Server]) -> raft.Log:
+        return ()
+
+
+class ZabWithoutDisks(zab.Zab):
+    def stored_by(self, process: Ref[zab.Server]) -> zab.Log:
+        return ()
+
+
+class UnwrittenZabServer(zab.Server):
+    def stored(self) -> zab.Log:
+        return ()
+
+
+@pytest.mark.parametrize("model", [RaftWithoutDisks, ZabWithoutDisks, zab.Zab.with_process(UnwrittenZabServer)])
+def test_durability_reads_the_disk_that_the_model_reports(model):
+    assert search(model(servers=2), "committed_is_durable").violation.name == "committed_is_durable"
+
+
+class ZabWitness(zab.Server):
+    """It reports only the epochs of its transactions."""
+
+    def logged_terms(self) -> Annotated[tuple[zab.Epoch, ...], AtMost("transactions")]:
+        return tuple(txn.zxid.epoch for txn in self.log)
+
+    def stored(self) -> zab.Log:
+        return self.log if self.leads() else ()
+
+    def stored_terms(self) -> Annotated[tuple[zab.Epoch, ...], AtMost("transactions")]:
+        return self.logged_terms()
+
+
+def test_zab_counts_a_member_that_stores_only_epochs():
+    result = search(zab.Zab.with_process(ZabWitness)(servers=2), "committed_is_durable", "confirmed_is_held")
+    assert result.verdict is Verdict.HOLDS
+    assert not vacuous(result)
+
+
+class PaxosVoter(Replica):
+    @property
+    def peers(self) -> frozenset[Ref[Any]]:
+        return self.members(Replica) - {self.id}
+
+    def is_quorum(self, members: frozenset[Ref[Any]]) -> bool:
+        return 2 * len(members) > len(self.members(Replica))
+
+
+class UnseenAcceptor(PaxosVoter):
+    ballots: Map[multi_paxos.Slot, Ballot | None] = durable(every(None))
+
+    def owns(self, ballot: Ballot) -> bool:
+        return False
+
+    def on_accept(self, m: multi_paxos.Accept, sender: Ref[Replica]) -> None:
+        require(m.ballot == self.ballot)
+        self.ballots |= {m.slot: m.ballot}
+        self.send(sender, multi_paxos.Accepted(m.ballot, m.slot))
+
+
+class PaxosWitness(UnseenAcceptor):
+    def logged_terms(self) -> Map[multi_paxos.Slot, Ballot | None]:
+        return self.ballots
+
+    def stored_terms(self) -> Map[multi_paxos.Slot, Ballot | None]:
+        return self.ballots
+
+
+class PaxosWithUnseen(MultiPaxos):
+    replicas: Cluster[PaxosVoter] = cluster(1)
+    witnesses: Cluster[UnseenAcceptor] = cluster(1)
+    leaders: int = 1
+
+
+def test_multi_paxos_does_not_pass_an_acceptor_that_shows_no_votes():
+    assert search(PaxosWithUnseen()).violation.name == "acknowledged_votes_cast"
+    assert vacuous(search(PaxosWithUnseen(), "slot_votes_kept")) == {"slot_votes_kept"}
+
+
+@pytest.mark.parametrize("engine", ["reference", "native"])
+def test_multi_paxos_counts_an_acceptor_that_keeps_only_ballots(engine):
+    result = check(PaxosWithUnseen.with_process(PaxosWitness)(), exactly=True, engine=engine)
+    assert result.verdict is Verdict.HOLDS
+    assert not vacuous(result)
