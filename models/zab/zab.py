@@ -227,14 +227,18 @@ class Zab(Protocol):
             and all(server.commit >= length_of(leader) or is_down(server) for server in self.all_servers)
         )
 
-    def is_on_a_quorum(self, committed: Committed) -> bool:
-        """Return whether the servers that store the transaction form a quorum, by any server's rule."""
-        storing = frozenset(
+    def holders(self, committed: Committed) -> frozenset[Ref[Server]]:
+        """Return the servers that store the transaction at its committed index, or have lost writes."""
+        return frozenset(
             server.id
             for server in self.all_servers
             if has_entry_on_disk(server, self.stored_by(server.id), committed.index, committed.entry)
             or has_lost_writes(server)
         )
+
+    def is_on_a_quorum(self, committed: Committed) -> bool:
+        """Return whether the servers that store the transaction form a quorum, by any server's rule."""
+        storing = self.holders(committed)
         return any(server.is_quorum(storing) for server in self.all_servers)
 
     @recovery_goal(

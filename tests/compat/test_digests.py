@@ -74,7 +74,7 @@ BUNDLED = {
     "viewstamped.viewstamped_stable_view:ViewstampedStableView": "5f4a00199ebee99b6b934f29c7f23add",
     "viewstamped.viewstamped_transfer:ViewstampedTransfer": "a2747689729a74e4ec47385abf10ad05",
     "classic.voting:Voting": "5e0918c6ef16f42b337cfed7d45dca0c",
-    "zab.zab:Zab": "062a4d9d9260e3ebc36ee48cd889aa9e",
+    "zab.zab:Zab": "efe1f0939ae3cb64af5c7621554661a2",
     "zab.coarse:ZabCoarse": "31d592806cce118d787607d66c6d6937",
     "zab.sync:ZabSync": "62d377c18cecb30f4a19a6b047e0bbf7",
 }

@@ -145,5 +145,7 @@ def test_killed_parent_leaves_no_orphans(tmp_path):
 def test_only_the_supervisor_starts_workers():
     checker = Path(__file__).parents[2] / "checker"
     calls = ("subprocess.Popen(", "os.fork(", ".Process(", ".Pool(", "ProcessPoolExecutor")
-    starting = [file.name for file in checker.rglob("*.py") if any(call in file.read_text() for call in calls)]
+    # `psutil.Process()` describes the running process, and starts none.
+    sources = {file: file.read_text().replace("psutil.Process()", "") for file in checker.rglob("*.py")}
+    starting = [file.name for file, source in sources.items() if any(call in source for call in calls)]
     assert sorted(starting) == ["launcher.py", "supervisor.py"]  # the launcher runs within a worker
