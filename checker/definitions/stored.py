@@ -20,7 +20,8 @@ REWRITTEN_FORMS = {
         "af0d69a77d attribute:id attribute:peers attribute:is_quorum"
     ),
     "5d7c89dd21 attribute:servers attribute:learners attribute:id attribute:has_recovered_under attribute:commit": (
-        "1b7d4237bd attribute:servers attribute:learners attribute:id attribute:has_recovered_under attribute:commit"
+        "1b7d4237bd attribute:all_servers attribute:learners attribute:id "
+        "attribute:has_recovered_under attribute:commit"
     ),
 }
 """The forms that traces of 0.8.0 have for two helpers of Raft's goals, and those of the equivalent code of today."""
