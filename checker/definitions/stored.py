@@ -12,6 +12,7 @@ from ...traces.data import StoredDefinition
 from ..semantics import Step
 from .model import Definitions
 from .parts import NO_RENAMES, SCHEME, Changes, Definition, Part, Role, list_changes, make_name, split_name
+from .upgrades import without_upgrades
 
 KINDS = {"invariant": "property", "step invariant": "property", "temporal": "property", "stuck": "recovery goal"}
 
@@ -70,7 +71,7 @@ def find_edits(recording: Recording, protocol: Protocol, name: str, last: Step) 
         return None
     new = _define(protocol, recording.header.kind, name, last)
     old_code, new_code = (sorted(part.test for part in _list_step_parts(own)) for own in (old, new))
-    return Edits(list_changes(old, new, NO_RENAMES), old_code != new_code)
+    return Edits(without_upgrades(name, list_changes(old, new, NO_RENAMES)), old_code != new_code)
 
 
 def list_recorded_steps(recording: Recording) -> set[str] | None:
