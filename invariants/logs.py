@@ -18,7 +18,7 @@ from ..models.language import (
 )
 from ..models.language.optional_methods import if_defined
 from .elections import Elects
-from .members import all_have_entries, describe_log, entries_of, length_of, share_prefix, term_of  # noqa: F401  # for explanations
+from .members import TERM_METHODS, all_have_entries, describe_log, entries_of, length_of, share_prefix, term_of  # noqa: F401  # for explanations
 
 
 class Keeps(Member, typing.Protocol):
@@ -228,7 +228,7 @@ def _has_no_bare_terms(one: Commits, other: Commits) -> bool:
     return True
 
 
-@if_defined("logged_terms", otherwise=_has_no_bare_terms)
+@if_defined(*TERM_METHODS, otherwise=_has_no_bare_terms)
 def _committed_terms_agree(one: Commits, other: Commits) -> bool:
     return share_prefix(one, other, min(one.commit, other.commit, length_of(one), length_of(other)))
 

@@ -15,6 +15,9 @@ from typing import Any
 from ..models.language import Has, Member, is_faulty
 from ..models.language.optional_methods import if_defined
 
+TERM_METHODS = "logged_terms", "stored_terms"
+"""They count only together. One alone may be a helper of the protocol that means something else."""
+
 
 class Unequal(Member, typing.Protocol):
     """The optional methods of a member. Each is used only if its class defines it."""
@@ -46,7 +49,7 @@ def _count_entries(process: Any) -> int:
     return len(entries_of(process))
 
 
-@if_defined("logged_terms", otherwise=_count_entries)
+@if_defined(*TERM_METHODS, otherwise=_count_entries)
 def length_of(process: Any) -> int:
     """Return the number of entries that a process has, with or without their commands."""
     return len(process.logged_terms())
@@ -56,13 +59,13 @@ def _term_of_entry(process: Any, position: int) -> Any:
     return entries_of(process)[position].term
 
 
-@if_defined("logged_terms", otherwise=_term_of_entry)
+@if_defined(*TERM_METHODS, otherwise=_term_of_entry)
 def term_of(process: Any, position: int) -> Any:
     """Return the term of a process's entry. Positions count from 0."""
     return process.logged_terms()[position]
 
 
-@if_defined("logged_terms", otherwise=entries_of)
+@if_defined(*TERM_METHODS, otherwise=entries_of)
 def describe_log(process: Any) -> Any:
     """Return a process's log for an explanation: its entries, or their terms if it lacks a command."""
     entries = entries_of(process)
@@ -78,7 +81,7 @@ def _is_same_entry(process: Any, position: int, entry: Any) -> bool:
     return bool(entries_of(process)[position] == entry)
 
 
-@if_defined("logged_terms", otherwise=_is_same_entry)
+@if_defined(*TERM_METHODS, otherwise=_is_same_entry)
 def has_entry_at(process: Any, position: int, entry: Any) -> bool:
     """Return whether this is the entry at a position of a process's log, as far as the process keeps it."""
     if position < len(entries_of(process)):
@@ -99,7 +102,7 @@ def _share_terms(one: Any, other: Any, length: int) -> bool:
     )
 
 
-@if_defined("logged_terms", otherwise=_share_entries)
+@if_defined(*TERM_METHODS, otherwise=_share_entries)
 def _share_with_whole_log(one: Any, other: Any, length: int) -> bool:
     return _share_terms(one, other, length)
 
@@ -108,7 +111,7 @@ def _share_own_whole_log(one: Any, other: Any, length: int) -> bool:
     return _share_with_whole_log(other, one, length)
 
 
-@if_defined("logged_terms", otherwise=_share_own_whole_log)
+@if_defined(*TERM_METHODS, otherwise=_share_own_whole_log)
 def share_prefix(one: Any, other: Any, length: int) -> bool:
     """Return whether the logs of two processes are equal when both are cut to `length`."""
     return _share_terms(one, other, length)
@@ -122,7 +125,7 @@ def _stores_whole_prefix(process: Any, stored: Any, log: Any, length: int) -> bo
     return bool(stored[:length] == log[:length])
 
 
-@if_defined("stored_terms", otherwise=_stores_whole_prefix)
+@if_defined(*TERM_METHODS, otherwise=_stores_whole_prefix)
 def has_prefix_on_disk(process: Any, stored: Any, log: Any, length: int) -> bool:
     """Return whether a process, whose disk has the whole entries `stored`, has stored a log up to `length`."""
     terms = tuple(entry.term for entry in log[:length])
@@ -133,9 +136,19 @@ def _stores_whole_entry(process: Any, stored: Any, index: int, entry: Any) -> bo
     return bool(stored[index - 1 : index] == (entry,))
 
 
-@if_defined("stored_terms", otherwise=_stores_whole_entry)
+@if_defined(*TERM_METHODS, otherwise=_stores_whole_entry)
 def has_entry_on_disk(process: Any, stored: Any, index: int, entry: Any) -> bool:
     """Return whether a process, whose disk has the whole entries `stored`, has stored the entry at an index."""
     if index <= len(stored):
         return _stores_whole_entry(process, stored, index, entry)
     return bool(process.stored_terms()[index - 1 : index] == (entry.term,))
+
+
+def _has_every_command(process: Any, stored: Any) -> bool:
+    return True
+
+
+@if_defined(*TERM_METHODS, otherwise=_has_every_command)
+def stores_commands(process: Any, stored: Any) -> bool:
+    """Return whether a process, whose disk has the whole entries `stored`, has no bare term there."""
+    return len(process.stored_terms()) <= len(stored)

@@ -8,6 +8,7 @@ from typing import Any
 from ..models.language import Has, Map, Member, between_crashes, design_rule, explanation, is_faulty, vacuous_unless
 from ..models.language.optional_methods import if_defined
 from .elections import Numbered
+from .members import TERM_METHODS
 
 
 class ChoosesBySlot(typing.Protocol):
@@ -243,16 +244,17 @@ def _votes_field(process: Any) -> Any:
 
 
 @if_defined("logged_entries", otherwise=_votes_field)
-def _votes_of(process: Any) -> Any:
+def votes_of(process: Any) -> Any:
+    """Return the votes that a process has with their commands, whether or not they are on disk."""
     return process.logged_entries()
 
 
 def _ballot_of_vote(process: Any, slot: Any) -> Any:
-    vote = _votes_of(process)[slot]
+    vote = votes_of(process)[slot]
     return None if vote is None else vote.ballot
 
 
-@if_defined("logged_terms", otherwise=_ballot_of_vote)
+@if_defined(*TERM_METHODS, otherwise=_ballot_of_vote)
 def _ballot_of(process: Any, slot: Any) -> Any:
     """Return the ballot of a process's latest vote for a slot, whether or not it keeps the command."""
     return process.logged_terms()[slot]
@@ -261,7 +263,7 @@ def _ballot_of(process: Any, slot: Any) -> Any:
 def _every_process_has_a_vote(p: Has[VotesBySlot]) -> bool:
     """A process that never shows a vote may keep its votes where the properties do not look."""
     return all(
-        any(_ballot_of(process, slot) is not None for slot in _votes_of(process)) or is_faulty(process)
+        any(_ballot_of(process, slot) is not None for slot in votes_of(process)) or is_faulty(process)
         for process in p.members
     )
 
@@ -277,13 +279,13 @@ def slot_votes_keep_promises(p: Has[VotesBySlot]) -> bool:
     return all(
         _is_at_least_as_recent(process.epoch(), _ballot_of(process, slot))
         for process in p.members
-        for slot in _votes_of(process)
+        for slot in votes_of(process)
     )
 
 
 @design_rule
 @vacuous_unless(_every_process_has_a_vote)
-@explanation("{new} replaced its vote in ballot {_ballot_of(old, slot)} for slot {slot} with {_votes_of(new)[slot]}")
+@explanation("{new} replaced its vote in ballot {_ballot_of(old, slot)} for slot {slot} with {votes_of(new)[slot]}")
 def slot_votes_kept(before: Has[KeepsVotes], after: Has[KeepsVotes]) -> bool:
     """A process retains its latest vote for a slot, even across a crash, until it has executed that slot.
 
@@ -293,7 +295,7 @@ def slot_votes_kept(before: Has[KeepsVotes], after: Has[KeepsVotes]) -> bool:
     return all(
         _is_at_least_as_recent(_ballot_of(new, slot), _ballot_of(old, slot))
         for old, new in zip(before.members, after.members, strict=True)
-        for slot in _votes_of(old)
+        for slot in votes_of(old)
         if slot > len(new.applied())
     )
 

@@ -19,6 +19,7 @@ from ...invariants import (
     single_leader_per_epoch,
     single_leader_per_epoch_ever,
 )
+from ...invariants.members import TERM_METHODS
 from ...invariants.replicated_slots import (
     acknowledged_votes_cast,
     decided_slot_stable,
@@ -31,6 +32,7 @@ from ...invariants.replicated_slots import (
     slot_votes_keep_promises,
     slot_votes_kept,
     slot_votes_safe,
+    votes_of,
 )
 from ..language import (
     Bag,
@@ -297,11 +299,17 @@ def _no_votes(replica: Replica, paxos: MultiPaxos) -> frozenset[Cast]:
     return frozenset()
 
 
-@if_defined("stored_terms", otherwise=_no_votes)
+@if_defined(*TERM_METHODS, otherwise=_no_votes)
 def _votes_without_commands(replica: Any, paxos: MultiPaxos) -> frozenset[Cast]:
-    """Return the votes of a replica that stores only ballots. The leader of each has voted for the same command."""
+    """Return the votes of a replica that stores only ballots. Their leaders have the commands, if only in memory."""
     ballots = replica.stored_terms()
-    return frozenset(replace(vote, replica=replica.id) for vote in paxos.cast if ballots[vote.slot] == vote.ballot)
+    stored = frozenset(replace(vote, replica=replica.id) for vote in paxos.cast if ballots[vote.slot] == vote.ballot)
+    return stored | frozenset(
+        Cast(replica.id, slot, vote.ballot, vote.command)
+        for other in paxos.all_replicas
+        for slot, vote in votes_of(other).items()
+        if vote is not None and ballots[slot] == vote.ballot
+    )
 
 
 def _has_current_leader(paxos: MultiPaxos, replica: Replica, senders: frozenset[Ref[Replica]]) -> bool:

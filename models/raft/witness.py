@@ -89,7 +89,10 @@ class WitnessRaft(Raft):
     def committed_commands_survive(self) -> bool:
         """Some server has stored the command of every committed entry, which a quorum of terms cannot restore."""
         return all(
-            any(server.stored()[committed.index - 1 : committed.index] == (committed.entry,) for server in self.servers)
+            any(
+                committed.entry in self.stored_by(server.id)[committed.index - 1 : committed.index]
+                for server in self.servers
+            )
             for committed in self.committed
         )
 

@@ -59,8 +59,8 @@ class Register(ClientHistory[Client]):
         """Fail if a client's fields tell of another operation or answer than the history, which is what is checked."""
         for old, client in zip(before.clients, self.clients, strict=True):
             assert client.busy == client._recorded_is_pending, "call begin and end"
-            if client.busy and not old.busy:
+            if client.busy and old.serial != client.serial:
                 assert client.writes == client._recorded_is_write, "do not change writes after begin"
                 assert not client.writes or client.value == client._recorded_value, "do not change value after begin"
-            elif old.busy and not client.busy and not client._recorded_is_write:
+            elif not client.busy and (old.busy or old.serial != client.serial) and not client._recorded_is_write:
                 assert client.value == client._recorded_result, "set the value of a read before end"

@@ -20,7 +20,7 @@ from ...invariants import (
     single_leader_per_epoch_ever,
     state_machine_safety,
 )
-from ...invariants.members import entries_of, has_entry_on_disk, has_prefix_on_disk, length_of
+from ...invariants.members import entries_of, has_entry_on_disk, has_prefix_on_disk, length_of, stores_commands
 from ...invariants.primary_order import (
     broadcast_agreement,
     epoch_begun_with_history,
@@ -190,7 +190,15 @@ class Zab(Protocol):
     @explanation("the transaction committed at index {committed.index} is not on the disks of a quorum")
     def committed_is_durable(self) -> bool:
         """Every committed transaction is on the disks of a quorum."""
-        return all(self.is_on_a_quorum(committed) for committed in self.committed)
+        return all(self.is_on_a_quorum(committed) for committed in self.committed) and self.commits_are_recorded()
+
+    @explanation("{server} has committed index {server.commit}, which no server with that transaction has committed")
+    def commits_are_recorded(self) -> bool:
+        """Return whether `committed` covers the servers that keep only epochs, which cannot add to it themselves."""
+        return all(
+            not len(entries_of(server)) < server.commit <= length_of(server) or self.was_committed(server.commit)
+            for server in self.all_servers
+        )
 
     def has_live_quorum(self) -> bool:
         """Return whether the servers that are up form a quorum that needs a follower.
@@ -309,8 +317,12 @@ class Zab(Protocol):
         return has_prefix_on_disk(self.all_servers[process], self.stored_by(process), log, length)
 
     def histories(self) -> tuple[tuple[Epoch, Log], ...]:
-        """Return the current epoch and durable history of each server."""
-        return tuple((server.current_epoch, self.stored_by(server.id)) for server in self.all_servers)
+        """Return the current epoch and durable history of each server, except those that store only epochs."""
+        return tuple(
+            (server.current_epoch, self.stored_by(server.id))
+            for server in self.all_servers
+            if stores_commands(server, self.stored_by(server.id))
+        )
 
     def committed_logs(self) -> tuple[Log, ...]:
         """Return the transactions that each server has delivered."""

@@ -33,9 +33,9 @@ def test_a_lookup_that_some_order_skips_has_a_new_meaning_and_so_a_new_digest(tm
 
 
 BUNDLED = {
-    "registers.abd:ABD": "988139919b14328bc86f84d8d304a048",
+    "registers.abd:ABD": "6da0d695a3f3d0e5ea0f4032f421670e",
     "classic.alternating_bit:AlternatingBit": "f1fff2dba616f36374d1b84038dc9e45",
-    "registers.chain:Chain": "1807cf0d17f00f9ecc5dbed5cc756c53",
+    "registers.chain:Chain": "07de14728c51b6e78f8f4c18fc53a907",
     "classic.chang_roberts:ChangRoberts": "9d078f35ce347ada27011029e0a007d2",
     "raft.check_quorum:CheckQuorumRaft": "309795e793a9f8cec1f36185c8d15ffd",
     "raft.clients:ClientsRaft": "e59c5bf56ea1bba6cf4396d0cd6025a0",
@@ -74,7 +74,7 @@ BUNDLED = {
     "viewstamped.viewstamped_stable_view:ViewstampedStableView": "5f4a00199ebee99b6b934f29c7f23add",
     "viewstamped.viewstamped_transfer:ViewstampedTransfer": "a2747689729a74e4ec47385abf10ad05",
     "classic.voting:Voting": "5e0918c6ef16f42b337cfed7d45dca0c",
-    "zab.zab:Zab": "efe1f0939ae3cb64af5c7621554661a2",
+    "zab.zab:Zab": "2f42a59c5fedf706b1f967c014757189",
     "zab.coarse:ZabCoarse": "31d592806cce118d787607d66c6d6937",
     "zab.sync:ZabSync": "62d377c18cecb30f4a19a6b047e0bbf7",
 }

@@ -236,8 +236,11 @@ def test_imported_but_unused_process_class_is_an_error(candidate: Callable[..., 
 OWN_PROPERTY = "def log_matching(p: Raft) -> bool:\n    return False\n\n\n"
 
 
-def test_a_definition_that_a_later_import_replaces_is_an_error(candidate):
-    model = candidate("class HastyServer", f"{OWN_PROPERTY}from quorate.invariants import *\n\n\nclass HastyServer")
+@pytest.mark.parametrize("name", ["*", "log_matching"])
+def test_a_definition_that_a_later_import_replaces_is_an_error(candidate, name):
+    model = candidate(
+        "class HastyServer", f"{OWN_PROPERTY}from quorate.invariants import {name}\n\n\nclass HastyServer"
+    )
     with pytest.raises(ModelErrors, match="the import on line 11 replaces log_matching"):
         check_unused(compile_model(model))
 

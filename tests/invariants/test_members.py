@@ -16,15 +16,17 @@ from quorate.models.language import (
     Process,
     Ref,
     StepInvariants,
+    action,
     cluster,
     durable,
     every,
     require,
+    volatile,
 )
 from quorate.models.paxos import multi_paxos
 from quorate.models.paxos.multi_paxos import MultiPaxos, Replica
 from quorate.models.paxos.paxos import Ballot
-from quorate.models.raft.witness import Terms
+from quorate.models.raft.witness import Terms, WitnessRaft
 
 
 def search(protocol, *properties):
@@ -167,6 +169,15 @@ class ZabWithoutDisks(zab.Zab):
         return ()
 
 
+class WitnessWithoutDisks(WitnessRaft):
+    def stored_by(self, process: Ref[raft.Server]) -> raft.Log:
+        return ()
+
+
+def test_the_commands_of_raft_with_a_witness_must_be_on_the_reported_disks():
+    assert search(WitnessWithoutDisks(servers=2, terms=1), "committed_commands_survive").verdict is Verdict.VIOLATED
+
+
 class UnwrittenZabServer(zab.Server):
     def stored(self) -> zab.Log:
         return ()
@@ -194,6 +205,61 @@ def test_zab_counts_a_member_that_stores_only_epochs():
     result = search(zab.Zab.with_process(ZabWitness)(servers=2), "committed_is_durable", "confirmed_is_held")
     assert result.verdict is Verdict.HOLDS
     assert not vacuous(result)
+
+
+class ZabVoter(zab.Server):
+    @property
+    def peers(self) -> frozenset[Ref[Any]]:
+        return self.members(zab.Server) - {self.id}
+
+    def is_quorum(self, members: frozenset[Ref[Any]]) -> bool:
+        return len(members) == len(self.members(zab.Server))
+
+
+class EpochsOnly(ZabVoter, ZabWitness):
+    def lead(self) -> None:
+        require(False)
+
+    def logged_entries(self) -> zab.Log:
+        return ()
+
+
+class ZabWithWitness(zab.Zab):
+    servers: Cluster[ZabVoter] = cluster(1)
+    witnesses: Cluster[EpochsOnly] = cluster(1)
+
+
+class CommitsAlone(EpochsOnly):
+    def on_propose(self, m: zab.Propose, sender: Ref[zab.Server]) -> None:
+        super().on_propose(m, sender)
+        self.commit = len(self.log)
+
+
+class ZabWithHastyWitness(ZabWithWitness):
+    witnesses: Cluster[CommitsAlone] = cluster(1)
+
+
+def test_a_zab_witness_may_inherit_a_history_but_not_commit_alone():
+    properties = "committed_is_durable", "epoch_begun_with_history"
+    assert search(ZabWithWitness(epochs=2, timeouts=1), *properties).verdict is Verdict.HOLDS
+    assert search(ZabWithHastyWitness(), *properties).violation.name == "committed_is_durable"
+
+
+class SpecialTerms(raft.Server):
+    """A helper of the protocol that only has the name of a method that the properties read."""
+
+    def logged_terms(self) -> Terms:
+        return tuple(entry.term for entry in self.log[:1])
+
+    @action
+    def retract(self) -> None:
+        require(self.leads() and len(self.logged_terms()) < len(self.log) and self.commit == 0)
+        self.log = self.log[:1]
+
+
+def test_one_of_the_two_methods_for_terms_does_not_hide_the_log():
+    protocol = raft.Raft.with_process(SpecialTerms)(servers=2, terms=1, entries=2, requests=2, messages=1)
+    assert search(protocol, "leader_append_only").verdict is Verdict.VIOLATED
 
 
 class PaxosVoter(Replica):
@@ -241,3 +307,29 @@ def test_multi_paxos_counts_an_acceptor_that_keeps_only_ballots(engine):
     result = check(PaxosWithUnseen.with_process(PaxosWitness)(), exactly=True, engine=engine)
     assert result.verdict is Verdict.HOLDS
     assert not vacuous(result)
+
+
+class WritesLate(PaxosVoter):
+    unwritten: Map[multi_paxos.Slot, multi_paxos.Vote | None] = volatile(every(None))
+
+    def ask_votes(self, slot: multi_paxos.Slot, command: multi_paxos.Command) -> None:
+        self.unwritten |= {slot: multi_paxos.Vote(self.ballot, command)}
+        self.broadcast(multi_paxos.Accept(self.ballot, slot, command))
+
+    @action
+    def write(self, slot: multi_paxos.Slot) -> None:
+        require(self.unwritten[slot] is not None)
+        self.votes |= {slot: self.unwritten[slot]}
+        self.count_vote(slot, self.id)
+
+    def logged_entries(self) -> Map[multi_paxos.Slot, multi_paxos.Vote | None]:
+        return self.unwritten
+
+
+class PaxosWithLateLeader(MultiPaxos):
+    replicas: Cluster[WritesLate] = cluster(1)
+    witnesses: Cluster[PaxosWitness] = cluster(1)
+
+
+def test_the_vote_of_a_witness_counts_before_its_leader_has_written_the_command():
+    assert search(PaxosWithLateLeader(leaders=1, ballots=1), "acknowledged_votes_cast").verdict is Verdict.HOLDS

@@ -26,6 +26,16 @@ class ReadsInstead(User):
         self.writes = False
 
 
+class AnswersAtOnce(User):
+    def begin(self, writes: bool) -> None:
+        known = self.value
+        super().begin(writes)
+        if not writes and known is not None:
+            self.value = known
+            self.end()
+            self.value = None
+
+
 class ForgetsWrite(User):
     def end(self) -> None:
         was_write = self.writes
@@ -36,8 +46,14 @@ class ForgetsWrite(User):
 
 @pytest.mark.parametrize(
     ("client", "kind"),
-    [(ForgetsRead, "assertion"), (WritesNothing, "assertion"), (ReadsInstead, "assertion"), (ForgetsWrite, None)],
+    [
+        (ForgetsRead, "assertion"),
+        (WritesNothing, "assertion"),
+        (ReadsInstead, "assertion"),
+        (AnswersAtOnce, "assertion"),
+        (ForgetsWrite, None),
+    ],
 )
 def test_only_fields_that_the_history_lacks_may_change_after_begin_and_end(client, kind):
-    result = check(ABD.with_process(client)(servers=1, operations=2), engine="reference", exactly=True)
+    result = check(ABD.with_process(client)(clients=1, servers=1, operations=2), engine="reference", exactly=True)
     assert (result.violation and result.violation.kind) == kind

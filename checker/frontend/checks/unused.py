@@ -136,7 +136,7 @@ class _UnusedFinder:
                     yield _UnusedDefinition(function.__qualname__, place, what, advice, is_error=True)
 
     def replaced(self) -> Iterator[_UnusedDefinition]:
-        """Yield the functions and classes that a later `import *` has replaced by quorate's own of that name."""
+        """Yield the functions and classes that a later import has replaced by quorate's own of that name."""
         user_classes = (base for cls in self._classes for base in cls.__mro__ if issubclass(base, _ROOTS))
         modules = {base.__module__: base for base in user_classes if origin_of(base) is Origin.USER}
         for module, cls in modules.items():
@@ -145,8 +145,10 @@ class _UnusedFinder:
             for node in self._sources.tree(file).body:
                 if isinstance(node, ast.FunctionDef | ast.ClassDef):
                     defined[node.name] = node
-                elif isinstance(node, ast.ImportFrom) and node.names[0].name == "*":
-                    for name in [name for name in defined if _is_bundled_as(values.get(name), name)]:
+                elif isinstance(node, ast.ImportFrom):
+                    imported = {alias.asname or alias.name for alias in node.names}
+                    names = [name for name in defined if name in imported or "*" in imported]
+                    for name in [name for name in names if _is_bundled_as(values.get(name), name)]:
                         place = ir.Place(file, defined.pop(name).lineno)
                         what = f"the import on line {node.lineno} replaces {name}"
                         yield _UnusedDefinition(name, place, what, "put that import first", is_error=True)
