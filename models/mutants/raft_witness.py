@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from ..language import volatile
-from ..raft import RequestVote
+from ..raft import Log, RequestVote
 from ..raft.witness import Terms, WitnessRaft, WitnessServer
 from .mutant import mutant, source
 
@@ -23,3 +23,11 @@ class ForgetsTerms(WitnessServer):
     """A witness keeps its terms in memory, and after a restart elects a server that lacks a committed entry."""
 
     entry_terms: Terms = volatile(())
+
+
+@source("Ongaro and Ousterhout 2014, figure 2: the log is persistent state")
+@mutant("raft-witness-leaves-one-copy", WitnessRaft, "committed_commands_survive", 8, terms=1, messages=3, crashes=1)
+class KeepsCommandsInMemory(WitnessServer):
+    """A leader commits an entry with the witness alone, and its crash erases the only copy of the command."""
+
+    log: Log = volatile(())

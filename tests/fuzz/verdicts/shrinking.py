@@ -91,7 +91,7 @@ def _confirm_notes(trace):
         changed = {name for name in new if old[name] != new[name]}
         if not changed <= analysis.record.writes.keys() or len(analysis.record.sends) != len(moment.sent):
             raise MismatchError("the tracer misses an effect", f"step {number} of\n{trace}")
-        for outcome, _ in causes.list_tests(number):
+        for outcome in (decision.outcome for decision in causes.list_tests(number)):
             kept = outcome.removeprefix("keeps ").removeprefix("its own ").partition("=")[0]
             if (outcome.startswith("changes no field") and changed) or kept in changed:
                 raise MismatchError("untrue note", f"{outcome} in step {number} of\n{trace}")

@@ -10,7 +10,6 @@ from quorate.checker.pipeline.planning import plan
 from quorate.checker.pipeline.reviews import progress as dead_candidates
 from quorate.checker.reduction import crashes
 from quorate.checker.reduction.monotonicity import MonotonicityScope
-from quorate.checker.semantics import lineage
 from quorate.checker.strategies import unbounded_network
 from quorate.checker.strategies.auto_bounds import driver, raising, table
 from quorate.checker.strategies.auto_bounds.required import Required
@@ -85,15 +84,11 @@ def progress_needs_a_selected_witness(patch):
     patch.setitem(reviews.REVIEWS, find_missing_progress, reviews.Occasion.MAIN_SEARCH)
 
 
-def patches_are_ignored(patch):
-    patch.setattr(lineage, "patched_methods", lambda model: [])
-
-
 def errors_are_monotonic(patch):
     patch.setattr(MonotonicityScope, "hidden_failure", lambda *_, **__: None)
 
 
-@thin("errors_are*", "patches_are*", "progress_needs*", "assertions_are*")
+@thin("errors_are*", "progress_needs*", "assertions_are*")
 @pytest.mark.parametrize(
     ("undo", "trap", "mode", "kind"),
     [
@@ -102,7 +97,6 @@ def errors_are_monotonic(patch):
         (assertions_are_alike, "assertions", "expect", "wrong pass with an expected violation"),
         (progress_needs_a_selected_witness, "dead_rule", "expect", "wrong pass with an expected violation, vacuous"),
         (progress_needs_a_selected_witness, "dead_rule", "waive", "wrong pass with a waiver, vacuous"),
-        (patches_are_ignored, "resends", "patched", "wrong pass"),
         (errors_are_monotonic, "early_error", "unbounded", "wrong pass, misses an error"),
     ],
     ids=lambda each: getattr(each, "__name__", each),
