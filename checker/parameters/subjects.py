@@ -1,7 +1,7 @@
 """Find what each bound limits: voters, a log, a counter, messages or a history.
 
     servers: int = 3    # sizes a range of which a step computes a majority: voters
-    entries: int = 2    # in `MaxLen("entries")` of a process's field: a length
+    entries: int = 2    # in `AtMost("entries")` of a process's field: a length
 
 A default check chooses its larger runs by these answers, so an error wastes work and never makes a claim false. The
 exception is `message_only_bounds`, which the unbounded network ignores: any other use of a parameter excludes it there.
@@ -9,7 +9,7 @@ exception is `message_only_bounds`, which the unbounded network ignores: any oth
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable
+from collections.abc import Collection, Iterable, Iterator
 
 from ...models.language import Bag, Fifo, MessageSet, Symbol
 from ...models.language.domains import Bound
@@ -18,16 +18,17 @@ from ...models.language.fields import StorageClass
 from ...models.language.memo import once_per_check
 from ...models.language.parameters import Derived, dependent_parameters, source_parameters
 from ..ir.actors import find_actors, size_names
-from ..ir.callgraph import reachable_functions
+from ..ir.callgraph import reachable_functions, walk_reachable
 from ..ir.expressions import (
     ArithmeticOp,
     Concat,
     Domain,
+    Expr,
     Length,
     ReadField,
 )
 from ..ir.fits import parts
-from ..ir.program import Program
+from ..ir.program import Function, Program
 from ..ir.quorums import counted_types, halved_groups, majority_groups
 from ..ir.statements import Assign, ToField
 from ..ir.type_bounds import (
@@ -41,6 +42,7 @@ from ..ir.type_bounds import (
 )
 from ..ir.types import Int, MapT, OptionalT, RecordT, SeqT, SymbolT, Type
 from ..ir.walk import walk
+from .sources import Sources
 
 
 def voter_groups(program: Program) -> set[str]:
@@ -104,18 +106,25 @@ def counter_bounds(program: Program, more: Iterable[Type] = ()) -> set[str]:
 def item_count_bounds(program: Program) -> set[str]:
     """Return the parameters that bound a count of items: it follows a length, or a step that appends updates it."""
     names = set[str]()
+    sources = Sources(program)
     for root in (*program.histories, *program.actions):
-        nodes = list(walk(*reachable_functions(program, root)))
-        appends = root in program.actions and any(isinstance(node, Concat) for node in nodes)
-        for node in nodes:
-            if not isinstance(node, Assign):
-                continue
-            for target, value in zip(node.targets, node.values, strict=True):
-                if not isinstance(target, ToField) or not isinstance(target.type, Int):
-                    continue
-                if appends or Length in operators_in(value):
-                    names |= names_in_bounds([target.type.hi])
+        functions = list(reachable_functions(program, root))
+        appends = root in program.actions and any(isinstance(node, Concat) for node in walk(*functions))
+        for function in functions:
+            for number, value in _list_stored_numbers(function):
+                origins = (part.value.expr for part in sources.find(function.name, [value]))
+                if appends or any(isinstance(node, Length) for node in (*origins, *walk_reachable(program, value))):
+                    names |= names_in_bounds([number.hi])
     return names
+
+
+def _list_stored_numbers(function: Function) -> Iterator[tuple[Int, Expr]]:
+    """Yield the type of each integer field that a function assigns, with the value that it gets."""
+    for node in walk(function):
+        if isinstance(node, Assign):
+            for target, value in zip(node.targets, node.values, strict=True):
+                if isinstance(target, ToField) and isinstance(target.type, Int):
+                    yield target.type, value
 
 
 def network_bound_names(network: MessageSet | Bag | Fifo) -> set[str]:

@@ -33,8 +33,8 @@ def handovers(model, *earlier):
 
 def test_a_handover_has_a_second_heartbeat_with_and_without_faults():
     runs = runs_of(handovers(TimedLeaseRaft), Outcome)
-    names = "servers", "terms", "entries", "reads", "crashes"
-    assert {tuple(run.parameters[name] for name in names) for run in runs} == {(3, 2, 2, 2, n) for n in (0, 1, 3)}
+    names = "servers", "terms", "entries", "requests", "reads", "crashes"
+    assert {tuple(run.parameters[name] for name in names) for run in runs} == {(3, 2, 2, 2, 2, n) for n in (0, 1, 3)}
     assert len({run.seed for run in runs}) == len(runs)
     assert all(run.is_required for run in runs)
 
