@@ -132,4 +132,7 @@ def test_a_bound_on_the_size_is_not_called_vacuous(protocol):
 
 def test_a_stall_with_drawn_arguments_is_explained():
     (violation,) = natively(Office(jams=True), properties=["empties_inboxes"], recovery=True).violations
-    assert "self.written < self.notes is false" in violation.trace.export("text")
+    text = violation.trace.export("text")
+    assert "stopped by  (self.jams and len(self.filed) == 1) is true" in text
+    assert "blocks = clerks[0] file(Note(log=[7, 500002]))" in text
+    assert "without that test, recovery reaches the goal" in text
