@@ -29,7 +29,7 @@ const stepPane = {
       const number = first + offset;
       return element("div", ran.includes(number) ? "ran" : "", element("span", "number", String(number)), text);
     });
-    const heading = element("h3", "", title, " ", element("span", "", `${file}:${first}`));
+    const heading = element("h2", "", title, " ", element("span", "", `${file}:${first}`));
     return element("div", "excerpt", heading, element("div", "code", ...rows));
   },
 };
