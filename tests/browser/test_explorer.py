@@ -110,6 +110,8 @@ def test_next_message_stays_under_the_pointer(page, raft, window):
         page.mouse.click(box["x"] + 9, box["y"] + 9)
         expect_step(page, f"{number} of {number}")
         assert page.locator("#message").bounding_box() == box
+    # The choices arrive after the step, and replace the old buttons.
+    page.evaluate("async () => { await walk.inspection; await pointer.released; }")
     assert (
         list_hidden(
             page, "#title", "#message", "#step", "#choices button", "#state :is(.changed, .added, .removed) > .line"
