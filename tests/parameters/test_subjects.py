@@ -1,4 +1,4 @@
-"""What a bound limits does not depend on how the model spells it."""
+"""Test that a bound on an item count is recognised through helpers, variables and conditions."""
 
 import pytest
 

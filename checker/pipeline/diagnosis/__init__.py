@@ -1,1 +1,1 @@
-"""What makes a search large or keeps it small: likely causes of state explosion, and bounds that are literals."""
+"""Diagnose state explosion, and report the literal bounds that limit a search."""

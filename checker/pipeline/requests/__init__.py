@@ -1,1 +1,1 @@
-"""What a user asks: the request of a check, and the options that its fields declare."""
+"""The request for a check, and the declarations of its options."""
