@@ -96,6 +96,7 @@ class _Bench:
             protocol, goal, recovery.scope, recovery.origin, wider, recovery.system.moves.slack
         )
         self.recovery.steps.listed_up_to = MAX_LISTED
+        # `RecoverySystem` builds its own `System`, so replacing this hook affects no other search.
         self.recovery.system.moves.substitute = self.probe.substitute  # type: ignore[method-assign]
 
     def run(self, situation: Situation) -> Run:
