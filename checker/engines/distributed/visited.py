@@ -1,4 +1,8 @@
-"""Duplicate detection in a shard: immediate in memory, batched on disk."""
+"""Duplicate detection in a shard: immediate in memory, batched on disk.
+
+A batch takes a tenth of the memory, and each batch reads all the stored states. At ten times the memory they are read
+about a hundred times, so the time for lookups grows with the square of the spilled states.
+"""
 
 from __future__ import annotations
 
@@ -16,7 +20,6 @@ from .messages import ResourceExhausted, ShardConfig
 from .rows import Rows, concatenate_rows, pieces
 from .runs import SortedRuns
 from .visited_table import StateTable
-
 
 class VisitedSet:
     """A shard's visited set. Methods may raise `ResourceExhausted` or anything from `poll`."""
