@@ -21,6 +21,7 @@ from .rows import Rows, concatenate_rows, pieces
 from .runs import SortedRuns
 from .visited_table import StateTable
 
+
 class VisitedSet:
     """A shard's visited set. Methods may raise `ResourceExhausted` or anything from `poll`."""
 
