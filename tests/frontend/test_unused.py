@@ -245,6 +245,53 @@ def test_a_definition_that_a_later_import_replaces_is_an_error(candidate, name):
         check_unused(compile_model(model))
 
 
+BUNDLED_RULES = "from quorate.invariants import *\n"
+HELPERS = {
+    "own_rules": f"from quorate.models.raft import Raft\n\n\n{OWN_PROPERTY}",
+    "other_rules": f"from quorate.models.raft import Raft\n\n\n{OWN_PROPERTY}",
+    "lost_rules": f"from quorate.models.raft import Raft\n\n\n{OWN_PROPERTY}{BUNDLED_RULES}",
+    "passed_on_rules": "from lost_rules import log_matching\n",
+}
+
+
+def with_imports(candidate, imports):
+    for name, source in HELPERS.items():
+        Path(f"{name}.py").write_text(source)
+    return compile_model(candidate("class HastyServer", f"{imports}\n\n\nclass HastyServer"))
+
+
+@pytest.mark.parametrize(
+    ("imports", "file"),
+    [
+        (f"from own_rules import log_matching\n{BUNDLED_RULES}", "hasty.py"),
+        (f"from own_rules import *\n{BUNDLED_RULES}RULES = (log_matching,)", "hasty.py"),
+        ("from own_rules import log_matching\nfrom other_rules import *", "hasty.py"),
+        (f"{OWN_PROPERTY}from other_rules import *", "hasty.py"),
+        ("from lost_rules import log_matching", "lost_rules.py"),
+        ("import lost_rules", "lost_rules.py"),
+        ("from passed_on_rules import log_matching", "lost_rules.py"),
+    ],
+)
+def test_a_replaced_definition_is_an_error_in_any_module(candidate, imports, file):
+    with pytest.raises(ModelErrors, match="replaces log_matching") as raised:
+        check_unused(with_imports(candidate, imports))
+    assert Path(raised.value.place.file).name == file
+
+
+@pytest.mark.parametrize(
+    "imports",
+    [
+        f"{BUNDLED_RULES}from own_rules import log_matching",
+        f"from own_rules import *\n{BUNDLED_RULES}",
+        "from own_rules import *\nfrom quorate.invariants import log_matching\nRULES = (log_matching,)",
+        "from own_rules import log_matching\nfrom own_rules import *",
+        "from queue import Queue\nfrom asyncio import Queue",
+    ],
+)
+def test_an_import_that_loses_nothing_of_the_model_is_no_error(candidate, imports):
+    assert check_unused(with_imports(candidate, imports)) == ()
+
+
 def test_a_definition_after_the_import_may_have_a_bundled_name(candidate):
     model = candidate("class HastyServer", f"from quorate.invariants import *\n\n\n{OWN_PROPERTY}class HastyServer")
     assert check_unused(compile_model(model)) == ()

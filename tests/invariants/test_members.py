@@ -26,6 +26,7 @@ from quorate.models.language import (
 from quorate.models.paxos import multi_paxos
 from quorate.models.paxos.multi_paxos import MultiPaxos, Replica
 from quorate.models.paxos.paxos import Ballot
+from quorate.models.raft.disk import DiskRaft, DiskServer
 from quorate.models.raft.witness import Terms, WitnessRaft
 
 
@@ -333,3 +334,41 @@ class PaxosWithLateLeader(MultiPaxos):
 
 def test_the_vote_of_a_witness_counts_before_its_leader_has_written_the_command():
     assert search(PaxosWithLateLeader(leaders=1, ballots=1), "acknowledged_votes_cast").verdict is Verdict.HOLDS
+
+
+class CountsItsMemory(DiskServer):
+    def holders(self, index: raft.Index) -> frozenset[Ref[raft.Server]]:
+        return super().holders(index) | {self.id}
+
+
+class OverstatesItsDisks(DiskRaft):
+    servers: Cluster[CountsItsMemory] = cluster(2)
+    terms: int = 1
+
+    def stored_by(self, process: Ref[raft.Server]) -> raft.Log:
+        return self.servers[process].log
+
+
+def test_a_crash_exposes_a_disk_that_the_model_overstates():
+    assert search(OverstatesItsDisks(), "committed_is_durable").verdict is Verdict.VIOLATED
+
+
+class CountsAnybody(ZabVoter):
+    def is_quorum(self, members: frozenset[Ref[Any]]) -> bool:
+        return len(members) >= 2
+
+
+class Observer(CountsAnybody):
+    def lead(self) -> None:
+        require(False)
+
+
+class ZabWithCountedObserver(zab.Zab):
+    servers: Cluster[CountsAnybody] = cluster(3)
+    listeners: Cluster[Observer] = cluster(1)
+    epochs: int = 1
+
+
+def test_a_quorum_that_counts_an_observer_elects_two_leaders():
+    result = check(ZabWithCountedObserver(), properties=["single_leader_per_epoch"], exactly=True, symmetry=True)
+    assert result.verdict is Verdict.VIOLATED

@@ -22,7 +22,7 @@ from ....models.language.fields import FieldDeclaration, ParameterDescriptor
 from ....models.language.hints import own_attributes
 from ....models.language.memo import once_per_check, unchanging_models
 from ....models.language.needs import needs_of
-from ....models.language.origins import Origin, is_bundled, origin_of, origin_of_module
+from ....models.language.origins import Origin, origin_of, origin_of_module
 from ....models.language.proofs import is_saved, source_of_members
 from ....models.language.protocol import cluster_classes, source_class
 from ....models.language.recovery import recovery_functions
@@ -33,6 +33,7 @@ from ...semantics.roles import require_roles
 from ..declarations.source import SourceIndex, nodes_of
 from ..declarations.symbols import find_method
 from ..errors import ModelErrors
+from .replaced import find_replacements
 
 _ROOTS = (Process, Protocol)
 _DECORATOR_ADVICE = {
@@ -136,22 +137,13 @@ class _UnusedFinder:
                     yield _UnusedDefinition(function.__qualname__, place, what, advice, is_error=True)
 
     def replaced(self) -> Iterator[_UnusedDefinition]:
-        """Yield the functions and classes that a later import has replaced by quorate's own of that name."""
+        """Yield the user's functions and classes that a later import has replaced."""
         user_classes = (base for cls in self._classes for base in cls.__mro__ if issubclass(base, _ROOTS))
-        modules = {base.__module__: base for base in user_classes if origin_of(base) is Origin.USER}
-        for module, cls in modules.items():
-            file, values = self._sources.file(cls), vars(sys.modules[module])
-            defined: dict[str, ast.stmt] = {}
-            for node in self._sources.tree(file).body:
-                if isinstance(node, ast.FunctionDef | ast.ClassDef):
-                    defined[node.name] = node
-                elif isinstance(node, ast.ImportFrom):
-                    imported = {alias.asname or alias.name for alias in node.names}
-                    names = [name for name in defined if name in imported or "*" in imported]
-                    for name in [name for name in names if _is_bundled_as(values.get(name), name)]:
-                        place = ir.Place(file, defined.pop(name).lineno)
-                        what = f"the import on line {node.lineno} replaces {name}"
-                        yield _UnusedDefinition(name, place, what, "put that import first", is_error=True)
+        modules = [sys.modules[base.__module__] for base in user_classes if origin_of(base) is Origin.USER]
+        for replacement in find_replacements(modules, self._sources):
+            what = f"the import on line {replacement.line} replaces {replacement.name}"
+            advice = "put that import first, or rename one of the two"
+            yield _UnusedDefinition(replacement.name, replacement.place, what, advice, is_error=True)
 
     def hidden(self) -> Iterator[_UnusedDefinition]:
         """Yield the user's methods that a base class for recorded clients hides, because it comes first."""
@@ -337,7 +329,3 @@ def _referenced_names(node: ast.AST) -> Iterable[object]:
         case ast.Constant(value=value):
             return (value,)
     return ()
-
-
-def _is_bundled_as(value: object, name: str) -> bool:
-    return getattr(value, "__name__", None) == name and is_bundled(value)
