@@ -190,8 +190,7 @@ def test_the_manual_explains_each_code():
     retired = Code.DEFAULT_BOUNDS, Code.UNKNOWN_LOSS  # no check gives them, so only the changelog has them
     assert [code for code, _ in rows] == [code for code in Code if code not in (*INTERNAL_CODES, *retired)]
     for code, cells in rows:
-        example, _, cause, remedy = map(str.strip, cells.split("|"))
-        assert example.startswith("`"), code
+        _, cause, remedy = map(str.strip, cells.split("|"))
         assert cause, code
         assert remedy, code
 
