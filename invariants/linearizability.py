@@ -5,8 +5,7 @@ A history is linearizable if each operation appears to take effect atomically be
 NP-complete in general (Gibbons and Korach, "Testing Shared Memories", 1997), but easy if all written values are
 distinct. Both properties therefore fail if a value is written twice.
 
-`linearizable` has no such limit, but needs loops. These conditions have none, so `bmc` gets much deeper with them, and
-`prove` needs no bound on the history.
+`linearizable` has no such limit; `orders` says why it cannot replace these conditions.
 """
 
 from __future__ import annotations
@@ -136,6 +135,16 @@ def _lists_hold_what_was_appended(p: Appends) -> bool:
     )
 
 
+@explanation("{read.client} read {read.seen}, although {read.seen[position]} was appended only once")
+def _lists_repeat_nothing(p: Appends) -> bool:
+    return all(
+        read.seen[position] not in read.seen[:position]
+        for read in p.past_operations()
+        if not read.writes and read.ended is not None
+        for position in range(len(read.seen))
+    )
+
+
 @explanation("{read.client} read {read.seen}, without the acknowledged append of {write.value}")
 def _lists_hold_what_was_acknowledged(p: Appends) -> bool:
     return all(
@@ -167,15 +176,16 @@ def linearizable_log(p: Appends) -> bool:
     """Every history of appends and reads is linearizable.
 
     For any two reads, one result is a prefix of the other, and the later result is no shorter. A result contains every
-    append acknowledged before the read was invoked, contains none invoked after it returned, and respects the real-time
-    order of appends. Appended values must be distinct, which makes these conditions necessary and sufficient: the
-    linearization is the longest result followed by the unread values.
+    append acknowledged before the read was invoked, contains none twice and none invoked after it returned, and
+    respects the real-time order of appends. Appended values must be distinct, which makes these conditions necessary
+    and sufficient: the linearization is the longest result followed by the unread values.
     """
     return (
         _writes_differ(p)
         and _lists_are_prefixes(p)
         and _lists_grow(p)
         and _lists_hold_what_was_appended(p)
+        and _lists_repeat_nothing(p)
         and _lists_hold_what_was_acknowledged(p)
         and _lists_keep_the_order(p)
     )

@@ -6,8 +6,12 @@ another, and goes back at a wrong answer. The properties differ only in the oper
 It looks only for the *best* order: the one with the fewest pending operations, and among those the first by kind and
 position. So it may skip a choice whenever each order that continues it could be changed to a better one.
 
-For registers, `linearizable` uses the conditions in `consistency` instead. Z3 has to unroll this search, which is
-slow, so `bmc` and `prove` would miss bugs that they find with those.
+Two narrower checks exist, because Z3 has to unroll every loop:
+
+- For registers, `linearizable` uses `consistency`, whose only search is for the write that each read saw. In the
+  manual's key-value store, `bmc` finds the bug at depth 6 with that, and gets no further than depth 2 with this search.
+- The conditions in `linearizability` need distinct values, and so no search at all. Only with them can `prove` cover
+  any number of operations.
 """
 
 from __future__ import annotations

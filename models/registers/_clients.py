@@ -55,10 +55,33 @@ class Register(ClientHistory[Client]):
     operations: int = search_bound(2)
 
     @history
+    def _record_operations(self, before: Register) -> None:  # type: ignore[override]
+        """Record the same history as the base class, with a shortcut for a step that only begins or only ends.
+
+        A model needs no such method. The base class compares the clients with `past` after every step, which makes
+        `bmc` of chain replication about five times slower. Here Z3 sees at once which steps leave `past` alone.
+        """
+        for old, new in zip(before._recorded_clients, self._recorded_clients, strict=True):
+            invokes = old._recorded_invocations != new._recorded_invocations
+            responds = old._recorded_responses != new._recorded_responses
+            if invokes and responds:
+                self._record_news(new)
+            elif invokes:
+                assert new._recorded_invocations == old._recorded_invocations + 1, "a step can call invoke once"
+                self.past += (self._recorded_invocation(new),)
+            elif responds:
+                self._record_response(new)
+
+    def _record_preloads(self) -> None:
+        super()._record_operations(self)  # `@initial` has no earlier state to compare with
+        super()._record_preloads()
+
+    @history
     def watch_clients(self, before: Register) -> None:
         """Fail if a client's fields tell of another operation or answer than the history, which is what is checked."""
         for old, client in zip(before.clients, self.clients, strict=True):
-            assert client.busy == client._recorded_is_pending, "call begin and end"
+            if old.busy != client.busy or old._recorded_is_pending != client._recorded_is_pending:
+                assert client.busy == client._recorded_is_pending, "call begin and end"
             if client.busy and old.serial != client.serial:
                 assert client.writes == client._recorded_is_write, "do not change writes after begin"
                 assert not client.writes or client.value == client._recorded_value, "do not change value after begin"

@@ -33,12 +33,12 @@ def test_a_lookup_that_some_order_skips_has_a_new_meaning_and_so_a_new_digest(tm
 
 
 BUNDLED = {
-    "registers.abd:ABD": "6da0d695a3f3d0e5ea0f4032f421670e",
+    "registers.abd:ABD": "0b3c351da8ebd679339063a3099c44d3",
     "classic.alternating_bit:AlternatingBit": "f1fff2dba616f36374d1b84038dc9e45",
-    "registers.chain:Chain": "07de14728c51b6e78f8f4c18fc53a907",
+    "registers.chain:Chain": "73b778d05d4efef6a0863b1d330f81be",
     "classic.chang_roberts:ChangRoberts": "9d078f35ce347ada27011029e0a007d2",
     "raft.check_quorum:CheckQuorumRaft": "309795e793a9f8cec1f36185c8d15ffd",
-    "raft.clients:ClientsRaft": "e59c5bf56ea1bba6cf4396d0cd6025a0",
+    "raft.clients:ClientsRaft": "da2d8d11162d39267d791bd5c8a1d689",
     "classic.consensus:Consensus": "2f4bbd6ea43cd4dc351a6ad297782bb5",
     "classic.die_hard:DieHard": "22947df69608f5942cc3744c6447f647",
     "raft.disk:DiskRaft": "bf4f5d55581c9f7d893224e08ef78a3e",

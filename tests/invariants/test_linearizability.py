@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from itertools import permutations, product
 from typing import Any
 
 import pytest
@@ -44,7 +45,7 @@ def log_histories(draw: st.DrawFn) -> History:
     past = []
     for number, (begun, ended) in enumerate(draw(spans())):
         writes = draw(st.booleans())
-        seen = () if writes or ended is None else tuple(draw(st.lists(st.integers(0, 4), max_size=2, unique=True)))
+        seen = () if writes or ended is None else tuple(draw(st.lists(st.integers(0, 4), max_size=2)))
         past.append(Operation(number, writes, number if writes else None, begun, ended, seen))
     return History(tuple(past))
 
@@ -76,6 +77,40 @@ def test_duplicate_written_value_is_rejected() -> None:
     twice = (Operation(0, True, 1, 0, 1), Operation(1, True, 1, 2, 3))
     assert not linearizable_register(History(twice))
     assert not linearizable_log(History(twice))
+
+
+def test_an_append_that_takes_effect_twice_is_rejected() -> None:
+    append = Operation(0, True, 1, 0, 1)
+    assert linearizable_log(History((append, Operation(1, False, None, 2, 3, (1,)))))
+    assert not linearizable_log(History((append, Operation(1, False, None, 2, 3, (1, 1)))))
+
+
+def list_short_histories(answers):
+    """Yield each history of three operations with distinct writes. An answer is the `value` and `seen` of a read."""
+    for moments in permutations(range(6)):
+        times = list(zip(moments[::2], moments[1::2], strict=True))
+        if times == sorted(times) and all(begun < ended for begun, ended in times):
+            choices = [
+                [
+                    Operation(number, True, number, begun, ended),
+                    Operation(number, True, number, begun, None),
+                    Operation(number, False, None, begun, None),
+                    *(Operation(number, False, value, begun, ended, seen) for value, seen in answers),
+                ]
+                for number, (begun, ended) in enumerate(times)
+            ]
+            yield from product(*choices)
+
+
+def test_every_short_history_of_a_register_matches_brute_force() -> None:
+    for past in list_short_histories([(value, ()) for value in (None, 0, 1, 2)]):
+        assert linearizable_register(History(past)) == any(map(is_legal_register_history, orders(past))), past
+
+
+def test_every_short_history_of_a_log_matches_brute_force() -> None:
+    lists = [seen for length in range(3) for seen in product(range(3), repeat=length)]
+    for past in list_short_histories([(None, seen) for seen in lists]):
+        assert linearizable_log(History(past)) == any(map(is_legal_log_history, orders(past))), past
 
 
 def test_replicated_register_is_linearizable() -> None:
