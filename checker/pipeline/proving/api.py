@@ -10,6 +10,7 @@ from ....models.language.diagnostics import parse_acceptances
 from ....models.language.memo import unchanging_models
 from ...core import Progress, Result
 from ...core.results.proof import Obligation, Proof, ProofNews
+from ...definitions.on_demand import define_on_demand
 from .request import ProofRequest
 
 
@@ -74,6 +75,8 @@ def prove(
     )
     with unchanging_models():
         proof = ProofDriver(protocol, request, progress, stage, news=news).run()
+    if proof.violation is not None:
+        proof = replace(proof, violation=replace(proof.violation, found=define_on_demand(proof.violation.found)))
     return replace(proof, is_strict=strict).accept(*map(str, accepted))
 
 

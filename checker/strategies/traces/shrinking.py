@@ -35,6 +35,7 @@ from ...core.counterexamples.keeping import keep_violation
 from ...core.counterexamples.reconstruction import without_explanation
 from ...core.runs import covers
 from ...core.stages import EXPLAINING, SHRINKING, reporting_stages, stage
+from ...definitions.on_demand import define_on_demand
 from ...frontend import compile_model
 from ...nodes.lifetime import asking_until, closing_nodes
 from ...parameters import ParameterRole
@@ -86,7 +87,8 @@ def shrink(
     with reporting_stages(progress) as stages:
         options = Options(limits or Limits(), progress=stages, threads=threads, cached=cached)
         shrinker = _Shrinker(violation, lowest, tuple(without), options, TracePrefix.of(begin), (), EXPLICIT_EFFORT)
-        return shrinker.shrink()
+        shrunk = shrinker.shrink()
+    return replace(shrunk, found=define_on_demand(shrunk.found))
 
 
 def shrink_result(
