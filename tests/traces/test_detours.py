@@ -1,5 +1,7 @@
 """A replay looks for the bug when a harmless change has shifted the recorded steps."""
 
+import json
+
 import pytest
 
 from quorate.checker import check, replay
@@ -120,7 +122,9 @@ def test_an_assertion_is_reached_by_a_detour(tmp_path):
     later = ("self.leads = True", "self.waited = 1"), with_action("audit", "assert self.waited == 0")
     trace = save(model(tmp_path, asserts)())
     assert replay(trace, model(tmp_path, *later)).outcome is Replay.REPRODUCED
-    assert str(replay(trace, model(tmp_path))) == "inconclusive: the model has no assertion any more"
+    assert "the assertion holds only because it has changed" in str(replay(trace, model(tmp_path)))
+    without_digests = json.dumps({key: value for key, value in json.loads(trace).items() if key != "definition"})
+    assert str(replay(without_digests, model(tmp_path))) == "inconclusive: the model has no assertion any more"
 
 
 def test_renamed_keys_of_a_dict_do_not_hide_a_weaker_property(tmp_path):
