@@ -176,6 +176,7 @@ class VariableFactory:
 
         def candidates(wanted: Value) -> Iterator[tuple[Value, Formula]]:
             for skeleton, function in functions:
+                check_deadline(Cost.EXPRESSION)  # one expression may try every shape of key against every other
                 terms: list[Any] = []
                 if (fits := match_skeleton(skeleton, wanted, terms, self.context)) is not False:
                     yield function(*terms), fits
