@@ -238,6 +238,8 @@ class Proof:
     """The reason, if the time for the whole proof has ended it."""
     planned: tuple[Obligation, ...] = field(default=(), compare=False)
     """The obligations of the induction. After a stop, some have no outcome."""
+    is_costly: bool = field(default=False, compare=False, repr=False, kw_only=True)
+    """Internal: whether it has no lemmas, and formulas so large that the induction ends at its first failure."""
     is_strict: bool = field(default=False, kw_only=True)
     """Whether a warning that is not accepted makes it falsy. The `outcome` stays."""
     is_final: bool = field(default=False, compare=False, repr=False, kw_only=True)

@@ -38,7 +38,7 @@ from .code.properties import encode_property
 from .context import EncodingContext
 from .crosschecks.bounded import CrossCheck
 from .crosschecks.unbounded import Sample, UnboundedCheck
-from .deadline import LimitReached, limited
+from .deadline import Deadline, LimitReached, Work, limited
 from .formulas.quorums import require_quorums
 from .options import Progress as Progress
 from .options import ProofOptions as ProofOptions
@@ -62,6 +62,12 @@ ENCODING_TIMEOUT = "the time limit was reached while encoding the model"
 
 LARGE_PROOF = 100
 """The number of obligations from which finishing a failed induction may cost more than searching for a violation."""
+
+COSTLY_ENCODING = Work(3.0)
+"""The work of encoding from which even the short try of each obligation adds up to many minutes.
+
+Bundled protocols take up to 0.8, and ZooKeeper's specification takes 5.5.
+"""
 
 
 Known = Mapping[Obligation, SolverDecision]
@@ -175,6 +181,7 @@ class Prover:
             ),
             interrupted=interrupted,
             planned=collector.agenda.work,
+            is_costly=collector.agenda.is_costly,
         )
 
     def list_omissions(self, properties: Sequence[ir.Property]) -> list[Omission]:
@@ -273,9 +280,10 @@ class Prover:
             except LimitReached:
                 yield _undecided(Obligation("execution", "", "a step"), ENCODING_TIMEOUT)
                 return
-            yield Agenda(work, tuple(p.name for p in assumed))
+            agenda = Agenda(work, tuple(p.name for p in assumed))
+            yield agenda
             context = tasks.induction.context
-            yield from self._decide(lambda obligation, quick: tasks.decide(obligation, quick=quick), work, context)
+            yield from self._decide(lambda obligation, quick: tasks.decide(obligation, quick=quick), agenda, context)
 
         collector = ProofCollector(self.options, self.outcome)
         for event in run_forked(events, collector.heartbeat):
@@ -298,16 +306,20 @@ class Prover:
         return list(dict.fromkeys(run_forked(work))) if ghosts else []
 
     def _decide(
-        self, decide: Callable[[Obligation, bool], SolverDecision], work: Sequence[Obligation], context: EncodingContext
+        self, decide: Callable[[Obligation, bool], SolverDecision], agenda: Agenda, context: EncodingContext
     ) -> Iterator[Event]:
         """Give every obligation a short try, and the hard ones more time only as long as none has failed.
 
         If lists are encoded, one that runs out of time has failed too. Claims that need an induction over a list
-        would each use their whole limit, while an attempt without those encodings may be waiting.
+        would each use their whole limit, while an attempt without those encodings may be waiting. In a costly
+        proof, every obligation counts as hard.
         """
+        work = agenda.work
         is_impatient = context.lists and bool(context.list_uses)
         hard, is_refuted = list[DecisionEvent](), False
         ordered = sorted(work, key=lambda obligation: obligation.action not in self.options.suspects)
+        if agenda.is_costly:
+            hard, ordered = [_undecided(obligation, POSTPONED) for obligation in work], []
         for event in decide_all(lambda obligation: decide(obligation, True), ordered, self.options.jobs):
             if isinstance(event, DecisionEvent) and event.decision.reason == POSTPONED:
                 hard.append(event)
@@ -380,21 +392,30 @@ class Prover:
         is_same = self.options.k == 1 and len(assumed) == len(lemmas)  # then the hypothesis is already encoded
         tasks = alone if is_same else self._tasks(context, assumed, invariants, self.options.k)
         steps = [p for p in invariants if p in self.program.step_invariants]
-        yield from self._by_induction(tasks, [p for p in assumed if p.name not in implied], steps, known)
+        induced = [p for p in assumed if p.name not in implied]
+        yield from self._by_induction(tasks, induced, steps, known, has_lemmas=bool(lemmas))
 
     def _by_induction(
-        self, tasks: ObligationSolver, induced: Sequence[ir.Property], steps: Sequence[ir.Property], known: Known
+        self,
+        tasks: ObligationSolver,
+        induced: Sequence[ir.Property],
+        steps: Sequence[ir.Property],
+        known: Known,
+        *,
+        has_lemmas: bool,
     ) -> Iterator[Event]:
         # The inductive step does not cover the first k - 1 steps, so step invariants need a base case.
         first = [*induced, *steps] if self.options.k > 1 else induced
+        cheap = Deadline.after(COSTLY_ENCODING)
         with limited(self.options.limit):
             yield from starmap(EncodingEvent, tasks.encode_moves())
             work = (*_initiations(first), *_consecutions(tasks, [*induced, *steps]))
             tasks.require_states()
             tasks.induction.prepare()
-        yield Agenda(
-            work, tuple(p.name for p in tasks.induction.assumed), _quote(tasks.weakened), _quote(tasks.omitted)
-        )
+        is_costly = cheap.is_over and not has_lemmas  # the choice among lemmas needs all their failures
+        assumed = tuple(p.name for p in tasks.induction.assumed)
+        agenda = Agenda(work, assumed, _quote(tasks.weakened), _quote(tasks.omitted), is_costly)
+        yield agenda
 
         def decide(obligation: Obligation, quick: bool) -> SolverDecision:
             if obligation in known:
@@ -402,7 +423,7 @@ class Prover:
             property_ = self.properties[obligation.property]
             return tasks.decide(obligation, property_, property_ in steps, quick)
 
-        yield from self._decide(decide, work, tasks.induction.context)
+        yield from self._decide(decide, agenda, tasks.induction.context)
 
     def _tasks(
         self, context: EncodingContext, assumed: Sequence[ir.Property], others: Sequence[ir.Property], k: int

@@ -57,6 +57,14 @@ class Attempts:
         """Return the user's time limit, or else an amount of work."""
         return self.request.time_limit or Work(min(default.seconds, self.most_seconds))
 
+    def is_out_of_reach(self, result: ScopedProof) -> bool:
+        """Return whether a costly induction has a counterexample, and the user has not asked for more work.
+
+        Other encodings and inference would each encode the model many times, which takes far longer than all before.
+        """
+        is_default = not self.request.infer and self.request.time_limit is None
+        return is_default and result.proof.is_costly and any(failure.trace for failure in result.proof.failures)
+
     def run(
         self,
         model: ProofModel,

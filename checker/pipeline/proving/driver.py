@@ -133,7 +133,8 @@ class ProofDriver:
             self._warnings = fallback.warnings
             return self._finish(fallback, start)
         try:
-            if is_final(self._attempts, first) or self._search.quick or not may_differ(self._attempts, first):
+            is_last = is_final(self._attempts, first) or self._attempts.is_out_of_reach(first)
+            if is_last or self._search.quick or not may_differ(self._attempts, first):
                 return self._finish(self._attempts, first)
             return self._finish_or_fall_back(first)
         except KeyboardInterrupt:

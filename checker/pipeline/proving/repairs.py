@@ -75,6 +75,9 @@ class Repairs:
         search = self._attempts.search
         if is_decided(failed) or is_inductive(failed.proof) or search.quick:
             return failed
+        if self._attempts.is_out_of_reach(failed):
+            self._search_only()
+            return failed
         refutation = self._refute_own_lemma(failed)
         seeking = self._status.seeking_counterexample(partial(self._find_gap, failed))
         with seeking if self.infers else nullcontext():
@@ -83,6 +86,14 @@ class Repairs:
         if refutation is not None and not is_decided(result):
             return result._replace(proof=with_failures_first(result.proof, [refutation]))
         return result
+
+    def _search_only(self) -> None:
+        """Do the searches for a violation that come with inference, and say what is left out."""
+        search = self._attempts.search
+        if self.infers and not search.thorough:
+            search.record(search.as_default_check())
+        if not search.thorough:
+            self._warn("the model is large, so neither inference nor a narrower proof was tried; --infer tries both")
 
     @property
     def infers(self) -> bool:

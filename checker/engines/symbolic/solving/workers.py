@@ -45,6 +45,8 @@ class Agenda:
     assumed: tuple[str, ...] = ()
     weakened: tuple[str, ...] = ()
     omitted: tuple[str, ...] = ()
+    is_costly: bool = False
+    """As in `Proof`."""
 
 
 @dataclass(frozen=True)
