@@ -12,7 +12,8 @@ import z3
 from .....models.language import ModelError
 from ....ir import types as t
 from ....ir.fits import parts
-from ..context import EncodingContext
+from ..context import MAX_DOMAIN_SIZE, EncodingContext, too_many_values_error
+from ..deadline import check_deadline
 from . import values as v
 from .algebra import as_array, coerce_like, equal, int_less
 from .lifting import lift
@@ -53,7 +54,18 @@ class Hole:
 
 
 def skeletons(context: EncodingContext, type_: t.Type) -> Iterator[Any]:
-    """Enumerate the bounded parts of a type, with a hole for each unbounded scalar."""
+    """Enumerate the bounded parts of a type, with a hole for each unbounded scalar.
+
+    Raises: `ModelError` if there are too many, as for a message with several sets; `LimitReached`.
+    """
+    for number, skeleton in enumerate(_enumerate(context, type_)):
+        if number == MAX_DOMAIN_SIZE:
+            raise too_many_values_error(type_)
+        check_deadline()
+        yield skeleton
+
+
+def _enumerate(context: EncodingContext, type_: t.Type) -> Iterator[Any]:
     match type_:
         case t.Int() | t.SymbolT() | t.RefT() if context.is_unbounded(type_):
             yield Hole(type_)
