@@ -176,12 +176,23 @@ def test_a_smaller_cluster_is_completed_and_the_advice_finishes(tmp_path, monkey
 
 
 @pytest.mark.usefixtures("unfinished")
-def test_a_stall_that_only_a_smaller_cluster_has_is_no_violation(tmp_path, monkeypatch):
+def test_a_stall_that_only_a_smaller_cluster_has_is_an_open_run(tmp_path, monkeypatch):
     monkeypatch.setattr(schedule, "RECOVERY_INITIAL_SECONDS", 0.2)
     result = check_for(gauges(tmp_path, goal="len(self.gauges) > 2"), properties=["settles"])
-    (report,), (warning,) = result.recovery, partial_warnings(result)
-    assert (result.verdict, report.parameters, report.exhaustive) == ("holds", {"gauges": 3}, False)
-    assert "is stuck: see -p gauges=2" in warning
+    (run,) = result.open_runs
+    assert (result.verdict, result.violations, run.name) == ("inconclusive", (), "settles")
+    assert "see -p gauges=2" in run.finding
+    assert "@fits" in run.remedy
+    assert result.unconfirmed.system.protocol.parameters == {"gauges": 2}
+    assert result.accept("skipped-bounds:settles").verdict == "holds"
+
+
+@pytest.mark.usefixtures("unfinished")
+def test_a_cluster_that_the_model_rules_out_is_not_tried(tmp_path, monkeypatch):
+    monkeypatch.setattr(schedule, "RECOVERY_INITIAL_SECONDS", 0.2)
+    rule = "\n\n    @fits\n    def has_three(self) -> bool:\n        return len(self.gauges) >= 3"
+    result = check_for(gauges(tmp_path, goal=f"len(self.gauges) > 2{rule}"), properties=["settles"])
+    assert (result.verdict, result.open_runs) == ("holds", [])
 
 
 @pytest.mark.usefixtures("unfinished")

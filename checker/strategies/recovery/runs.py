@@ -105,8 +105,8 @@ class Checked(NamedTuple):
     """The error that the goal raised or, at raised bounds, a step."""
     raised: frozenset[str] = frozenset()
     """The bounds that the searches for a recovery have raised."""
-    is_stuck_below: bool = False
-    """Whether a smaller cluster has a stuck state, to which the same steps do not lead in the declared one."""
+    stuck_below: Trace | None = None
+    """The run to a stuck state of a smaller cluster, if the same steps do not lead to one in the declared cluster."""
     is_listing: bool = False
     """Whether the states came from a listing, whose order is not that of a breadth-first search."""
     seconds_per_state: float = math.inf
@@ -353,7 +353,7 @@ def _judge_smaller_cluster(run: Search, outcome: Outcome) -> Outcome:
             assert outcome.result is not None
             violations = tuple(replace(violation, shortest=False) for violation in outcome.result.violations)
             return Outcome(run, replace(outcome.result, violations=violations), detail=checked._replace(found=found))
-        return Outcome(run, detail=Checked(stop=checked.stop, is_stuck_below=True))
+        return Outcome(run, detail=Checked(stop=checked.stop, stuck_below=checked.found))
     if outcome.is_exhaustive and checked.states and not (checked.undecided or checked.unknown or checked.warning):
         return outcome
     return Outcome(run, detail=Checked(stop=checked.stop, has_run_out=checked.has_run_out))

@@ -3,7 +3,7 @@
 One stuck state, in any run, violates the goal. One state that stays undecided makes the check inconclusive, and so does
 a precondition that no state meets, or an open run of `headroom.py`. Otherwise the goal holds, with a warning if the
 budget ended before all states at the declared bounds were tested. A smaller cluster then takes the place of the higher
-bounds. A required run that the time or the memory ends makes the check inconclusive.
+bounds, and a stall there is an open run. A required run that the time or the memory ends makes the check inconclusive.
 """
 
 from __future__ import annotations
@@ -11,7 +11,14 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
-from ....models.language.diagnostics import ENGINE_FALLBACKS, Code, Diagnostic, distinct_causes, select_warnings
+from ....models.language.diagnostics import (
+    ENGINE_FALLBACKS,
+    Code,
+    Diagnostic,
+    FailingRun,
+    distinct_causes,
+    select_warnings,
+)
 from ....models.language.parameters import without_derived
 from ....traces import Trace
 from ....traces.display.model_values import pluralise
@@ -40,6 +47,7 @@ from ...core.runs import Log, Outcome, Run, Search, Walks
 from ...core.symmetry.canonical import Symmetry
 from ...semantics import System
 from ...semantics.recovery.checker import HEADROOM
+from ..bounds.failures import FITS_HINT
 from ..schedules import Schedule, is_violation, perform_run
 from .headroom import warn_of_headroom
 from .runs import Checked, GoalRunner
@@ -215,14 +223,9 @@ class StuckSearch:
         states = _checked(outcomes[0]).states
         text = f"{self._name} was checked in only the first {states:,} states within the initial bounds"
         for outcome in outcomes:
-            if not _is_smaller(outcome.run):
-                continue
-            options = self._format_options(outcome.run)
-            if _checked(outcome).is_stuck_below:
-                text += f"; a smaller cluster, which may be too small for the protocol, is stuck: see {options}"
-            elif outcome.is_exhaustive:
+            if _is_smaller(outcome.run) and outcome.is_exhaustive:
                 text += f", and in all {pluralise(_checked(outcome).states, 'state')} of a smaller cluster"
-                text += f"; to repeat that, check the model with {options}"
+                text += f"; to repeat that, check the model with {self._format_options(outcome.run)}"
         return f"{text}; a longer --time checks more of the initial bounds"
 
     def _format_options(self, run: Run) -> str:
@@ -240,6 +243,12 @@ class StuckSearch:
         initial = _checked(outcomes[0])
         if initial.has_run_out:
             yield Diagnostic(self._describe_partial(outcomes), Code.PARTIAL_RECOVERY, name, detail="budget")
+        for outcome in outcomes:
+            if trace := _checked(outcome).stuck_below:
+                finding = f"a smaller cluster cannot recover to {name}, and the declared one has too many states"
+                finding += f" to rule that out: see {self._format_options(outcome.run)}"
+                run = FailingRun(finding, FITS_HINT, name, trace)
+                yield Diagnostic(f"{finding}; {FITS_HINT}", Code.SKIPPED_BOUNDS, name, detail="smaller", run=run)
         if initial.unknown:
             text = (
                 f"{name} was not checked in {pluralise(initial.unknown, 'state')} that need higher bounds to recover: "
