@@ -251,6 +251,10 @@ HELPERS = {
     "other_rules": f"from quorate.models.raft import Raft\n\n\n{OWN_PROPERTY}",
     "lost_rules": f"from quorate.models.raft import Raft\n\n\n{OWN_PROPERTY}{BUNDLED_RULES}",
     "passed_on_rules": "from lost_rules import log_matching\n",
+    "gathered_rules": f"from own_rules import *\n{BUNDLED_RULES}",
+    "plain_rules": "def log_matching(p):\n    return False\n\n\nfrom other_rules import *\n",
+    "script": "def main():\n    pass\n\n\nclass Options:\n    pass\n",
+    "other_script": "import script\n\n\ndef main():\n    pass\n\n\nclass Options(script.Options):\n    pass\n",
 }
 
 
@@ -270,6 +274,10 @@ def with_imports(candidate, imports):
         ("from lost_rules import log_matching", "lost_rules.py"),
         ("import lost_rules", "lost_rules.py"),
         ("from passed_on_rules import log_matching", "lost_rules.py"),
+        ("from gathered_rules import log_matching", "gathered_rules.py"),
+        ("from plain_rules import log_matching", "plain_rules.py"),
+        (f"{OWN_PROPERTY}try:\n    from other_rules import *\nexcept ImportError:\n    pass", "hasty.py"),
+        ("from own_rules import log_matching\nfrom script import main as log_matching", "hasty.py"),
     ],
 )
 def test_a_replaced_definition_is_an_error_in_any_module(candidate, imports, file):
@@ -282,7 +290,11 @@ def test_a_replaced_definition_is_an_error_in_any_module(candidate, imports, fil
     "imports",
     [
         f"{BUNDLED_RULES}from own_rules import log_matching",
-        f"from own_rules import *\n{BUNDLED_RULES}",
+        "from script import *\nfrom other_script import *\nENTRY = (main, Options)",
+        f"from own_rules import *\n{BUNDLED_RULES}{OWN_PROPERTY}",
+        f"from own_rules import log_matching\nown = log_matching\n{BUNDLED_RULES}",
+        "from networkx import Graph\nfrom networkx import DiGraph as Graph",
+        "try:\n    from .own_rules import log_matching\nexcept ImportError:\n    from own_rules import log_matching",
         "from own_rules import *\nfrom quorate.invariants import log_matching\nRULES = (log_matching,)",
         "from own_rules import log_matching\nfrom own_rules import *",
         "from queue import Queue\nfrom asyncio import Queue",

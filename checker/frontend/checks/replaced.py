@@ -4,25 +4,26 @@
     from quorate.invariants import *  # has a log_matching too
 
 Python takes the second without a word, and the check would then pass without the user's property. The same can happen
-in `my_rules` itself, so the search follows imports into every module that uses quorate.
+in `my_rules` itself, so the search follows imports. A constant is left alone, since files of settings override those.
 """
 
 from __future__ import annotations
 
 import ast
 import sys
-from collections.abc import Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass
 from importlib.util import resolve_name
+from pathlib import Path
 from types import FunctionType, ModuleType
+from typing import NamedTuple
 
-from ....models.language.origins import Origin, is_bundled, origin_of, origin_of_module
+from ....models.language.origins import Origin, is_bundled, origin_of_file
 from ... import ir
 from ..declarations.source import SourceIndex
 
 
-@dataclass(frozen=True)
-class Replacement:
+class Replacement(NamedTuple):
     """A name that is bound at `place`, and bound to something else by the import on `line`."""
 
     name: str
@@ -30,86 +31,116 @@ class Replacement:
     line: int
 
 
-def find_replacements(modules: Iterable[ModuleType], sources: SourceIndex) -> Iterator[Replacement]:
+class _Binding(NamedTuple):
+    """A statement that binds a name, with the imported value. That of a `def` or `class` is gone once replaced."""
+
+    node: ast.stmt
+    value: object = None
+
+
+def find_replacements(
+    modules: Iterable[ModuleType], sources: SourceIndex, is_called: Callable[[FunctionType], bool]
+) -> Iterator[Replacement]:
     """Yield the replaced definitions of these modules, and of the user's modules that they import."""
     pending = list(dict.fromkeys(modules))
     for module in pending:
-        file = getattr(module, "__file__", None) or ""
+        file = _file_of(module)
         if not file.endswith(".py"):
             continue
-        tree = sources.tree(file)
-        yield from _replacements_in(module, file, tree)
-        for node in tree.body:
-            for imported in _imported_modules(module, node):
-                if imported not in pending and _uses_quorate(imported):
-                    pending.append(imported)
+        imports = _ModuleImports(module, sources.tree(file), is_called)
+        yield from imports.list_replacements()
+        for imported in imports.list_modules():
+            if imported not in pending and _is_users(imported):
+                pending.append(imported)
 
 
-def _replacements_in(module: ModuleType, file: str, tree: ast.Module) -> Iterator[Replacement]:
-    own: dict[str, tuple[ast.stmt, str]] = {}  # for each name, its statement and the module that defines its value
-    for node in tree.body:
-        if isinstance(node, ast.FunctionDef | ast.ClassDef):
-            own[node.name] = node, module.__name__
-        elif isinstance(node, ast.ImportFrom):
-            for name, value in _imported_values(module, node).items():
-                if name in own:
-                    earlier, home = own.pop(name)
-                    is_lost = home not in (_home_of(value), _home_of(vars(module).get(name)))
-                    if is_lost and not _is_deliberate(name, earlier, node, tree):
-                        yield Replacement(name, ir.Place(file, earlier.lineno), node.lineno)
-                if _is_model_code(value):
-                    own[name] = node, _home_of(value)
+@dataclass(frozen=True)
+class _ModuleImports:
+    """The imports of a module that has run. `is_called` says whether the model calls a function."""
+
+    module: ModuleType
+    tree: ast.Module
+    is_called: Callable[[FunctionType], bool]
+
+    def list_modules(self) -> Iterator[ModuleType]:
+        for node in _list_statements(self.tree.body):
+            found: list[object] = []
+            if isinstance(node, ast.Import):
+                found = [sys.modules.get(alias.name) for alias in node.names]
+            elif isinstance(node, ast.ImportFrom):
+                found = [self._source_of(node), *self._values_of(node).values()]
+            yield from (value for value in found if isinstance(value, ModuleType))
+
+    def list_replacements(self) -> Iterator[Replacement]:
+        own: dict[str, _Binding] = {}
+        for node in _list_statements(self.tree.body):
+            if isinstance(node, ast.FunctionDef | ast.ClassDef):
+                own[node.name] = _Binding(node)
+            elif isinstance(node, ast.ImportFrom):
+                for name, value in self._values_of(node).items():
+                    earlier = own.pop(name, None)
+                    if earlier is not None and earlier.value is not value and self._is_lost(name, earlier, node):
+                        yield Replacement(name, ir.Place(_file_of(self.module), earlier.node.lineno), node.lineno)
+                    if isinstance(value, FunctionType | type) and _is_users(sys.modules.get(value.__module__)):
+                        own[name] = _Binding(node, value)
+
+    def _is_lost(self, name: str, earlier: _Binding, later: ast.ImportFrom) -> bool:
+        values = vars(self.module)
+        final = values.get(name)
+        if getattr(final, "__module__", None) == self.module.__name__:
+            return False
+        if earlier.value is None:
+            return True
+        is_extended = isinstance(final, type) and earlier.value in final.__mro__
+        if is_extended or any(value is earlier.value for value in values.values()):
+            return False
+        if not _is_star(earlier.node):
+            return True
+        # The name only came along with others, so it counts only if it is used, and nobody has chosen between the two.
+        if not _is_star(later):
+            return False
+        if isinstance(final, FunctionType):
+            return self.is_called(final)
+        return any(isinstance(node, ast.Name) and node.id == name for node in ast.walk(self.tree))
+
+    def _source_of(self, node: ast.ImportFrom) -> ModuleType | None:
+        if node.level and not self.module.__package__:  # it has failed, in a `try`
+            return None
+        return sys.modules.get(resolve_name("." * node.level + (node.module or ""), self.module.__package__))
+
+    def _values_of(self, node: ast.ImportFrom) -> dict[str, object]:
+        """Return the names that an import binds, with their values."""
+        source = self._source_of(node)
+        if source is None:
+            return {}
+        values = vars(source)
+        if _is_star(node):
+            public = values.get("__all__", [name for name in values if not name.startswith("_")])
+            return {name: values[name] for name in public if name in values}
+        return {alias.asname or alias.name: values[alias.name] for alias in node.names if alias.name in values}
 
 
-def _home_of(value: object) -> str:
-    return str(getattr(value, "__module__", None))
-
-
-def _is_deliberate(name: str, earlier: ast.stmt, later: ast.ImportFrom, tree: ast.Module) -> bool:
-    """Return whether the name only came along with `import *`, and is then imported by name or never used."""
-    if not _is_star(earlier):
-        return False
-    is_used = any(isinstance(node, ast.Name) and node.id == name for node in ast.walk(tree))
-    return not _is_star(later) or not is_used
+def _list_statements(body: Iterable[ast.stmt]) -> Iterator[ast.stmt]:
+    """Yield the statements that a module always starts. The branches of an `if` or `except` are alternatives."""
+    for node in body:
+        if isinstance(node, ast.Try | ast.With):
+            yield from _list_statements(node.body)
+        else:
+            yield node
 
 
 def _is_star(node: ast.stmt) -> bool:
     return isinstance(node, ast.ImportFrom) and node.names[0].name == "*"
 
 
-def _is_model_code(value: object) -> bool:
-    """Return whether this is a function or class of the user's, and not of quorate or the standard library."""
-    if not isinstance(value, FunctionType | type) or origin_of(value) is not Origin.USER:
-        return False
-    return _home_of(value).partition(".")[0] not in sys.stdlib_module_names
+def _file_of(module: ModuleType) -> str:
+    return vars(module).get("__file__") or ""
 
 
-def _uses_quorate(module: ModuleType) -> bool:
-    if origin_of_module(module.__name__) is not Origin.USER:
+def _is_users(module: ModuleType | None) -> bool:
+    """Return whether a module is in the user's project, or is an installed one that uses quorate."""
+    if module is None or not _file_of(module) or origin_of_file(_file_of(module)) is not Origin.USER:
         return False
+    if {"site-packages", "dist-packages"}.isdisjoint(Path(_file_of(module)).parts):
+        return True
     return any(isinstance(value, FunctionType | type) and is_bundled(value) for value in vars(module).values())
-
-
-def _source_of(module: ModuleType, node: ast.ImportFrom) -> ModuleType | None:
-    return sys.modules.get(resolve_name("." * node.level + (node.module or ""), module.__package__))
-
-
-def _imported_values(module: ModuleType, node: ast.ImportFrom) -> dict[str, object]:
-    """Return the names that an import binds, with their values."""
-    source = _source_of(module, node)
-    if source is None:
-        return {}
-    values = vars(source)
-    if _is_star(node):
-        public = values.get("__all__", [name for name in values if not name.startswith("_")])
-        return {name: values[name] for name in public if name in values}
-    return {alias.asname or alias.name: values[alias.name] for alias in node.names if alias.name in values}
-
-
-def _imported_modules(module: ModuleType, node: ast.stmt) -> list[ModuleType]:
-    found: list[object] = []
-    if isinstance(node, ast.Import):
-        found = [sys.modules.get(alias.name) for alias in node.names]
-    elif isinstance(node, ast.ImportFrom):
-        found = [_source_of(module, node), *_imported_values(module, node).values()]
-    return [value for value in found if isinstance(value, ModuleType)]

@@ -140,7 +140,7 @@ class _UnusedFinder:
         """Yield the user's functions and classes that a later import has replaced."""
         user_classes = (base for cls in self._classes for base in cls.__mro__ if issubclass(base, _ROOTS))
         modules = [sys.modules[base.__module__] for base in user_classes if origin_of(base) is Origin.USER]
-        for replacement in find_replacements(modules, self._sources):
+        for replacement in find_replacements(modules, self._sources, self._is_reached):
             what = f"the import on line {replacement.line} replaces {replacement.name}"
             advice = "put that import first, or rename one of the two"
             yield _UnusedDefinition(replacement.name, replacement.place, what, advice, is_error=True)
@@ -224,6 +224,9 @@ class _UnusedFinder:
     def _refers_to(self, function: FunctionType, name: str) -> bool:
         nodes = nodes_of(self._sources.function(function))
         return any(isinstance(node, ast.Attribute) and node.attr == name for node in nodes)
+
+    def _is_reached(self, function: FunctionType) -> bool:
+        return function.__name__ in self._used_in_recovery or self._is_called(function)
 
     def _is_called(self, function: FunctionType) -> bool:
         try:
