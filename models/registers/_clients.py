@@ -6,6 +6,7 @@ from typing import Annotated
 
 from ...invariants import ClientHistory, RecordedClient
 from ..language import Cluster, Range, Ref, cluster, durable, has_answer, history, record, search_bound
+from ..language.protocol import ProcessesOf
 
 Serial = Annotated[int, Range(0, "operations")]
 """A client's operation number, starting at 1. It is 0 before the first operation."""
@@ -52,6 +53,7 @@ class Register(ClientHistory[Client]):
     """Base class of register protocols. Clients invoke at most `operations` operations in total."""
 
     clients: Cluster[Client] = cluster(2)
+    _watched_clients = ProcessesOf(Client)  # with those of the clusters that a subclass adds
     operations: int = search_bound(2)
 
     @history
@@ -79,7 +81,7 @@ class Register(ClientHistory[Client]):
     @history
     def watch_clients(self, before: Register) -> None:
         """Fail if a client's fields tell of another operation or answer than the history, which is what is checked."""
-        for old, client in zip(before.clients, self.clients, strict=True):
+        for old, client in zip(before._watched_clients, self._watched_clients, strict=True):
             if old.busy != client.busy or old._recorded_is_pending != client._recorded_is_pending:
                 assert client.busy == client._recorded_is_pending, "call begin and end"
             if client.busy and old.serial != client.serial:

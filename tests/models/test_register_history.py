@@ -9,6 +9,7 @@ from quorate.checker.semantics import System
 from quorate.invariants import ClientHistory, linearizable_register
 from quorate.models.language import Cluster, Protocol, Ref, action, cluster, history, initial, require
 from quorate.models.registers._clients import Client, Register
+from quorate.models.registers.chain import Chain, Reply, Server, User
 
 
 class Eager(Client):
@@ -86,3 +87,31 @@ def test_two_invocations_in_one_step_fail_an_assertion():
 
     result = check(Shortcut.with_process(Hasty)(), engine="reference", exactly=True)
     assert (result.violation.kind, result.violation.length) == ("assertion", 1)
+
+
+class Reader(User):
+    def write(self, to: Ref[Server]) -> None:
+        require(False)
+
+
+class ForgetfulReader(Reader):
+    def on_reply(self, m: Reply) -> None:
+        super().on_reply(m)
+        self.value = None
+
+
+class WithReaders(Chain):
+    clients: Cluster[User] = cluster(1)
+    readers: Cluster[Reader] = cluster(1)
+    servers: Cluster[Server] = cluster(2)
+    operations: int = 2
+    failures: int = 0
+
+
+class WithForgetfulReaders(WithReaders):
+    readers: Cluster[ForgetfulReader] = cluster(1)
+
+
+def test_the_clients_of_a_second_cluster_are_watched():
+    assert check(WithReaders(), exactly=True, engine="reference").verdict == "holds"
+    assert check(WithForgetfulReaders(), exactly=True, engine="reference").violation.kind == "assertion"
