@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import os
 import sys
-from collections.abc import Callable, Mapping
+from collections.abc import Mapping
 from dataclasses import dataclass, field
 from decimal import Decimal
 from functools import cached_property
@@ -53,7 +53,6 @@ class TraceData:
     loop: int | None = None
     recovery: RecoveryScope = UNRESTRICTED
     definition: StoredDefinition | None = field(default=None, compare=False, repr=False)
-    define: Callable[[Any], StoredDefinition | None] | None = field(default=None, compare=False, repr=False)
 
     @property
     def from_anywhere(self) -> bool:

@@ -29,7 +29,6 @@ class Trace(TraceData):
         loop: For a temporal property, the step whose state equals the last one. Any steps after it repeat forever.
         recovery: For a stuck state, the conditions under which it cannot recover.
         definition: For a saved counterexample, digests of all that decided its property.
-        define: For a counterexample that has no `definition` yet, the function that computes it for the JSON.
     """
 
     def __str__(self) -> str:

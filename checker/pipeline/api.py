@@ -12,6 +12,7 @@ from ..core import Limits, Progress, Result, Scale, WalkOptions
 from ..strategies.exhaustive import Engine
 from .execute import run_check
 from .requests.request import BoundsMode, CheckRequest, NetworkMode, Origin
+from .results.definitions import define_result
 
 
 def check(
@@ -80,7 +81,7 @@ def check(
     if scale is not None:
         request = replace(request, checkpoint=scale.checkpoint, resume=scale.resume, disk=scale.disk)
         request = replace(request, cluster=scale.cluster, shards=scale.shards or (None if scale.cluster else 1))
-    return run_check(protocol, request, progress)
+    return define_result(run_check(protocol, request, progress))
 
 
 def check_for(
@@ -137,7 +138,7 @@ def check_for(
         hash_seed=hash_seed,
         cluster=cluster,
     )
-    return run_check(protocol, request, progress)
+    return define_result(run_check(protocol, request, progress))
 
 
 def simulate(
@@ -171,7 +172,7 @@ def simulate(
         walks=WalkOptions(walks, steps, seed),
         engine=engine,
     )
-    return run_check(protocol, request, progress)
+    return define_result(run_check(protocol, request, progress))
 
 
 def _request(

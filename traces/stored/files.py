@@ -139,8 +139,6 @@ def write_recording(recording: Recording) -> str:
 def _encode_trace(trace: TraceData) -> dict[str, Any]:
     if trace.violated.startswith(NEVER_PREFIX):
         trace = replace(trace, kind="run", violated="", why=(), definition=None)
-    elif trace.definition is None and trace.define is not None:
-        trace = replace(trace, definition=trace.define(trace))
     header = Header(
         trace.name,
         trace.module,

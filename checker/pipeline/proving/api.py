@@ -10,7 +10,7 @@ from ....models.language.diagnostics import parse_acceptances
 from ....models.language.memo import unchanging_models
 from ...core import Progress, Result
 from ...core.results.proof import Obligation, Proof, ProofNews
-from ...definitions.on_demand import define_on_demand
+from ..results.definitions import define_proof, define_result
 from .request import ProofRequest
 
 
@@ -75,8 +75,7 @@ def prove(
     )
     with unchanging_models():
         proof = ProofDriver(protocol, request, progress, stage, news=news).run()
-    if proof.violation is not None:
-        proof = replace(proof, violation=replace(proof.violation, found=define_on_demand(proof.violation.found)))
+        proof = define_proof(proof)
     return replace(proof, is_strict=strict).accept(*map(str, accepted))
 
 
@@ -101,4 +100,4 @@ def bmc(
     from .bounded import BoundedCheck
 
     with unchanging_models():
-        return BoundedCheck(protocol, depth, time_limit, seed, progress).run(properties)
+        return define_result(BoundedCheck(protocol, depth, time_limit, seed, progress).run(properties))

@@ -13,7 +13,6 @@ from ....models.language.recovery import recovery_goals
 from ...core import Result, SearchResult, Violation
 from ...core.counterexamples.reconstruction import FailedExplanation
 from ...core.results.verdict import settle
-from ...definitions.on_demand import define_on_demand
 from ...parameters import describe_parameters
 from ..diagnosis.explosion import diagnose
 from ..planning.phases import CheckLog, PhaseKind
@@ -43,7 +42,6 @@ def build_result(model: type[Protocol], log: CheckLog, expected: str = "", *, is
         warnings=with_distinct_names(add_line(warning, model) for warning in warnings),
         # If a limit has stopped the check, the translation may be what took too long, and must not start again.
         design_limits=tuple(sorted(declared_limits(model) if is_stopped else _list_limits(model, log))),
-        violations=tuple(replace(old, found=define_on_demand(old.found)) for old in found.violations),
         exceeded=log.exceeded,
         follow_up=log.commands.follow_up,
         passing=log.commands.passing,

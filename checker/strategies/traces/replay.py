@@ -20,6 +20,7 @@ from ....traces import Recording, Replay, Replayed, Source, open_recording, reco
 from ....traces import replay as follow
 from ....traces.replaying.similarity import describe_missing_name
 from ...core.results.excess import warn_beyond
+from ...definitions.stored import with_definition
 from ...frontend import compile_model
 from ...loading.excess import ROOMS, with_excess, with_named_excess
 from ...loading.trace_matching import with_recorded_proofs
@@ -78,6 +79,8 @@ def replay(
     if missing and replayed.outcome is not Replay.REPRODUCED:
         new = [name for name in protocol.parameters if name not in recorded]
         return stale(recording, describe_missing_name(model.__name__, "parameter", missing[0], new))
+    if replayed.outcome is Replay.REPRODUCED and replayed.trace is not None:
+        replayed = replace(replayed, trace=with_definition(replayed.trace))
     if replayed.outcome is Replay.FIXED and checked is not None and _mixes_designs(own, protocol, checked):
         warning = (
             "it was replayed with the constants of the check, but with its own cluster sizes, so it may stop for that "

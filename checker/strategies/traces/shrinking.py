@@ -35,7 +35,6 @@ from ...core.counterexamples.keeping import keep_violation
 from ...core.counterexamples.reconstruction import without_explanation
 from ...core.runs import covers
 from ...core.stages import EXPLAINING, SHRINKING, reporting_stages, stage
-from ...definitions.on_demand import define_on_demand
 from ...frontend import compile_model
 from ...nodes.lifetime import asking_until, closing_nodes
 from ...parameters import ParameterRole
@@ -88,7 +87,9 @@ def shrink(
         options = Options(limits or Limits(), progress=stages, threads=threads, cached=cached)
         shrinker = _Shrinker(violation, lowest, tuple(without), options, TracePrefix.of(begin), (), EXPLICIT_EFFORT)
         shrunk = shrinker.shrink()
-    return replace(shrunk, found=define_on_demand(shrunk.found))
+    from ...definitions.stored import with_definition  # every check imports this module, and starts sooner without it
+
+    return replace(shrunk, found=with_definition(shrunk.trace))
 
 
 def shrink_result(
