@@ -176,7 +176,7 @@ BRIEF = {
 def test_every_command_takes_the_files_of_init(quorate, spawn):
     expect(quorate("init"), 0)
     with_model = {name for name in main.list_commands(None) if "MODEL" in quorate(name, "--help").output.split("\n")[0]}
-    assert with_model - {*BRIEF} == {"explore", "watch"}
+    assert with_model - {*BRIEF} == {"init", "explore", "watch"}
     for name, options in BRIEF.items():
         result = quorate(name, "raft", "--with", "protocol/cautious.py", *options)
         status = 3 if name in ("simulate", "bmc") else 0  # those two search only a part
