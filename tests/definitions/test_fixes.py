@@ -28,6 +28,9 @@ WIDER_PREMISES = {
 }
 """These run the correct code under more faults, or ask more of it. To undo that is a weakening, not a fix."""
 
+MOVED_RESPONSES = {"abd-only-reads": "changed property linearizable_register (through what clients.on_newest records)"}
+"""The fix of these answers a client in another step. A call of `respond` is a part of the property."""
+
 
 def list_weaker_definitions(pair):
     """Return those that have not just changed through a rule which they share with the steps."""
@@ -47,5 +50,7 @@ def test_the_fix_of_a_mutant_leaves_its_properties_and_premises(name):
     found = [weakening.text for weakening in (*list_weaker_definitions(pair), *list_narrower_premises(pair))]
     if name in WIDER_PREMISES:
         assert WIDER_PREMISES[name] in "; ".join(found)
+    elif name in MOVED_RESPONSES:
+        assert MOVED_RESPONSES[name] in found
     else:
         assert found == []

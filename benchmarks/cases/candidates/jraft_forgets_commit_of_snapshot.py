@@ -16,5 +16,11 @@ class ForgetsCommitOfSnapshot(CompactingServer):
     def recover(self) -> None:
         self.commit = 0
 
+    def apply_up_to(self, index: Index) -> None:
+        # JRaft loads the snapshot when it starts, but `applied_once` allows no applied index above the commit index.
+        if self.last_applied < self.snapshot:
+            self.load_snapshot()
+        super().apply_up_to(index)
+
     def is_replicated(self, index: Index) -> bool:
         return index > self.snapshot and super().is_replicated(index)
