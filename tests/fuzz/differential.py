@@ -24,6 +24,7 @@ from quorate.checker import ir
 from quorate.checker.core import Ceiling
 from quorate.checker.engines.symbolic.code.properties import encode_property
 from quorate.checker.engines.symbolic.context import EncodingContext
+from quorate.checker.engines.symbolic.deadline import LimitReached, Work, limited
 from quorate.checker.engines.symbolic.formulas.algebra import equal
 from quorate.checker.engines.symbolic.formulas.fresh import VariableFactory
 from quorate.checker.engines.symbolic.formulas.logic import all_of, any_of, as_term, neg
@@ -48,6 +49,9 @@ STATES = 8
 SYMBOLIC_STATES = 4
 SOLVER_RESOURCES = 200_000
 
+ENCODING_WORK = Work(5.0)
+"""A loop that doubles a list has a formula of exponential size, which would fill the memory."""
+
 
 class MismatchError(Exception):
     """An engine differs from CPython. The arguments are the kind of difference and its details."""
@@ -66,6 +70,8 @@ class Comparison:
             result = function(*arguments)
         except ModelError as error:
             self.counts[f"{stage} rejected: {error.code}"] += 1
+        except LimitReached:
+            self.counts["too large to encode"] += 1
         except MismatchError as error:
             self.failures[f"{stage}: {error.args[0]}"] = error.args[1]
         except Exception as error:
@@ -196,7 +202,8 @@ class Sample:
         selectors = VariableFactory(setting).one_of(states, "state").of
         world = merge_states([(encode_state(setting, self.system, state), selectors[state]) for state in states])
         moves = TransitionRelation(setting, self.program.histories).all()
-        transitions = [(move.title, taken) for i, move in enumerate(moves) if (taken := move.take(world, f"{i} "))]
+        with limited(ENCODING_WORK):
+            transitions = [(move.title, taken) for i, move in enumerate(moves) if (taken := move.take(world, f"{i} "))]
         invariants = [encode_property(each, world) for each in self.program.properties]
         solver = z3.SimpleSolver()
         for state in states:

@@ -28,6 +28,7 @@ def test_engines_match_cpython_on_generated_models(seed, count, tmp_path):
         assert not result.failures, source
         counts += result.counts
     # A rejected model cannot differ, so the run means something only if most are compared.
+    assert counts["too large to encode"] <= count // 40
     assert counts["front end passed"] >= 0.7 * count
     assert counts["native passed"] + counts["machine code passed"] + counts["ceiling passed"] >= 0.5 * count
     assert counts["z3 passed"] + counts["z3 unbounded passed"] >= 0.5 * count
