@@ -9,6 +9,7 @@ from ...models.language import Protocol
 from ...models.language.protocol import explicit_parameters
 from ...traces import Source
 from ..core import Limits, Progress, Result, Scale, WalkOptions
+from ..runtime.cache import caching_on_disk
 from ..strategies.exhaustive import Engine
 from .execute import run_check
 from .requests.request import BoundsMode, CheckRequest, NetworkMode, Origin
@@ -81,7 +82,7 @@ def check(
     if scale is not None:
         request = replace(request, checkpoint=scale.checkpoint, resume=scale.resume, disk=scale.disk)
         request = replace(request, cluster=scale.cluster, shards=scale.shards or (None if scale.cluster else 1))
-    return define_result(run_check(protocol, request, progress))
+    return _run(protocol, request, progress)
 
 
 def check_for(
@@ -138,7 +139,7 @@ def check_for(
         hash_seed=hash_seed,
         cluster=cluster,
     )
-    return define_result(run_check(protocol, request, progress))
+    return _run(protocol, request, progress)
 
 
 def simulate(
@@ -172,7 +173,13 @@ def simulate(
         walks=WalkOptions(walks, steps, seed),
         engine=engine,
     )
-    return define_result(run_check(protocol, request, progress))
+    return _run(protocol, request, progress)
+
+
+def _run(protocol: Protocol, request: CheckRequest, progress: Progress) -> Result:
+    result = run_check(protocol, request, progress)
+    with caching_on_disk(not request.no_cache):
+        return define_result(result)
 
 
 def _request(

@@ -89,7 +89,8 @@ def shrink(
         shrunk = shrinker.shrink()
     from ...definitions.stored import with_definition  # every check imports this module, and starts sooner without it
 
-    return replace(shrunk, found=with_definition(shrunk.trace))
+    with caching_on_disk(cached):
+        return replace(shrunk, found=with_definition(shrunk.trace))
 
 
 def shrink_result(
