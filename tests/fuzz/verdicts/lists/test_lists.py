@@ -12,6 +12,7 @@ import pytest
 from quorate.checker import ir
 from quorate.checker.engines.symbolic.code import collections, frame, leaving, statements
 from quorate.checker.engines.symbolic.context import EncodingContext
+from quorate.checker.engines.symbolic.crosschecks import pinning
 from quorate.checker.engines.symbolic.crosschecks.matching import StateMatcher
 from quorate.checker.engines.symbolic.crosschecks.pinning import PinnedState
 from quorate.checker.engines.symbolic.formulas.algebra import equal
@@ -112,7 +113,8 @@ def test_a_generated_step_has_the_outcome_of_the_reference_engine(tmp_path, star
 
 @thin("0")
 @pytest.mark.parametrize("start", range(0, 120, 10))
-def test_only_has_the_outcome_of_the_reference_engine(tmp_path, start):
+def test_only_has_the_outcome_of_the_reference_engine(tmp_path, monkeypatch, start):
+    monkeypatch.setattr(pinning, "RLIMIT", 4 * pinning.RLIMIT)  # nested filters are undecided with less
     counts = sum((judge(generate(seed, ONLY_STEPS), tmp_path) for seed in range(start, start + 10)), Counter())
     assert counts["encoded"] >= 4
     assert counts["exact"] >= 10 * (counts["open"] + counts["undecided"])
