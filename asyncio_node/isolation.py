@@ -8,6 +8,7 @@ from __future__ import annotations
 import _posixsubprocess
 import asyncio
 import datetime
+import multiprocessing.synchronize
 import os
 import random
 import socket
@@ -91,6 +92,7 @@ class Isolation:
         for owner, members in replacements.items():
             for name, member in members.items():
                 setattr(owner, name, member)
+        _keep_locks_local()
         self._seed_generators_from_entropy()
         random.seed(0)
         sys.addaudithook(self._audit)
@@ -232,6 +234,17 @@ def refuse_native_threads() -> None:
     if os.path.isdir("/proc/self/task") and len(os.listdir("/proc/self/task")) > 1:
         what = "a library such as gRPC has started a thread during main, which cannot be simulated"
         reports.end_with_error(what, "replace that transport by call and answer")
+
+
+def _keep_locks_local() -> None:
+    """Let a program make a `multiprocessing.Lock`. Python's default kind starts a subprocess that tracks it."""
+    lock_class: Any = multiprocessing.synchronize.SemLock
+    initialise = lock_class.__init__
+
+    def initialise_locally(lock: Any, *arguments: Any, ctx: object) -> None:
+        initialise(lock, *arguments, ctx=multiprocessing.get_context("fork"))
+
+    lock_class.__init__ = initialise_locally
 
 
 def _refuse(event: str) -> NoReturn:

@@ -218,7 +218,7 @@ def test_the_import_finds_a_module_in_the_parent_directory(start, tmp_path, monk
     assert nodes.give(0, "run")["fields"]["seen"] == 7
 
 
-@thin(sample=4)
+@thin("*Lock*", sample=4)
 @pytest.mark.parametrize(
     ("value", "expected"),
     [
@@ -237,6 +237,7 @@ def test_the_import_finds_a_module_in_the_parent_directory(start, tmp_path, monk
         ("tempfile.TemporaryFile().write(b'own')", 3),
         ("tempfile.TemporaryDirectory().cleanup()", None),
         ("__import__('multiprocessing').Lock().acquire()", True),
+        ("__import__('multiprocessing').Event().is_set()", False),
     ],
 )
 def test_a_node_may_read_real_files_and_change_its_own(start, value, expected):
