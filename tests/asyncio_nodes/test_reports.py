@@ -156,6 +156,7 @@ def test_a_random_value_of_an_installed_library_is_a_warning(start, tmp_path, mo
 def test_a_state_that_is_loaded_at_import_is_loaded_again_after_a_crash(start, tmp_path, monkeypatch, loading):
     (tmp_path / "site-packages").mkdir()
     (tmp_path / "site-packages/library.py").write_text(LIBRARY)
+    (tmp_path / "site-packages/dependency.py").write_text("import os; KEY = os.urandom(32)")
     (tmp_path / "settings").write_text("given")
     monkeypatch.setenv("PYTHONPATH", str(tmp_path / "site-packages"))
     nodes = start(f"""
@@ -172,7 +173,7 @@ def test_a_state_that_is_loaded_at_import_is_loaded_again_after_a_crash(start, t
 
 
 LIBRARY = """
-import multiprocessing  # it draws a key while it is imported
+import dependency
 
 def can_open(path):
     try:
