@@ -6,14 +6,19 @@ on a yes, so a doubt means that the number may be negative.
 
 from __future__ import annotations
 
+from collections import defaultdict
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from dataclasses import is_dataclass
+from functools import cached_property
 
 from .. import ir
-from .callgraph import reachable_functions
+from .callgraph import entry_points, fields_written, reachable_functions
 
 Path = tuple[str, ...]
 """The fields of records that lead from a value to the number in question. Tuples, sets and sequences need no step."""
+
+Question = tuple[str, str, Path]
+"""A function, a variable of it, and a path. The function is empty for a field, and the variable for a result."""
 
 _VALUES = "[]"
 """The step from a map to its values."""
@@ -42,7 +47,7 @@ class Signs:
 
     def __init__(self, program: ir.Program, root: str, changed: Collection[str] = ()) -> None:
         self._program, self._root, self._changed = program, root, changed
-        self._active: set[tuple[str, str, Path]] = set()
+        self._answers: dict[Question, bool] = {}
 
     def is_natural(self, function: ir.Function, value: ir.Expr) -> bool:
         """Return whether a value in a function has no negative number."""
@@ -98,15 +103,18 @@ class Signs:
                 return every(*ir.children(value))
         return isinstance(value, _COMPOUNDS) and every(*ir.children(value), path=())
 
-    def _all(self, question: tuple[str, str, Path], answers: Iterable[bool]) -> bool:
+    def _all(self, question: Question, answers: Iterable[bool]) -> bool:
         """Return whether all answers hold, by induction: a value that is computed from itself keeps its sign."""
-        if question in self._active:
-            return True
-        self._active.add(question)
-        try:
-            return all(answers)
-        finally:
-            self._active.remove(question)
+        if question not in self._answers:
+            known = len(self._answers)
+            self._answers[question] = True
+            if not all(answers):
+                # A yes since then may rest on that assumption. A no cannot.
+                for later in list(self._answers)[known:]:
+                    if self._answers[later]:
+                        del self._answers[later]
+                self._answers[question] = False
+        return self._answers[question]
 
     def _nodes(self) -> Iterator[tuple[ir.Function, ir.Node]]:
         return (
@@ -141,6 +149,27 @@ class Signs:
             for caller, node in self._nodes():
                 if isinstance(node, ir.Call) and function.name in node.functions:
                     yield self._natural(caller, node.arguments[position], path)
+
+
+class ProgramSigns:
+    """The same analysis for a function that any step or property may call."""
+
+    def __init__(self, program: ir.Program) -> None:
+        self._program = program
+
+    def is_natural(self, function: ir.Function, value: ir.Expr) -> bool:
+        """Return whether a value in a function has no negative number, whichever entry point has called it."""
+        return all(signs.is_natural(function, value) for signs in self._of_callers[function.name])
+
+    @cached_property
+    def _of_callers(self) -> Mapping[str, list[Signs]]:
+        callers = defaultdict[str, list[Signs]](list)
+        for root in dict.fromkeys(entry_points(self._program)):
+            changed = fields_written(self._program, self._program.functions[root])
+            signs = Signs(self._program, root, changed)
+            for function in reachable_functions(self._program, root):
+                callers[function.name].append(signs)
+        return callers
 
 
 def assigned_values(node: ir.Node, kind: type[ir.Target], name: str) -> list[ir.Expr]:

@@ -7,12 +7,10 @@ from typing import NamedTuple
 
 from ...models.language.memo import once_per_check
 from .. import ir
-from ..frontend.checks.identities import possible_names, symmetric_names
 from ..frontend.iteration_order.skipping import find_failures
 from ..ir.callgraph import reachable_functions
 from ..ir.features import functions_with
 from ..ir.monotonicity import Context, TrendAnalysis
-from ..ir.quorums import countable
 from ..ir.signs import Signs
 from ..ir.trends import CONSTANT, Trend, join
 from ..ir.trends import Monotonicity as Monotonicity
@@ -97,16 +95,4 @@ class _FailureAnalysis(_NetworkAnalysis):
     def _may_fail(self, function: ir.Function, node: ir.Node) -> bool:
         if function.name not in self._failures:
             self._failures[function.name] = set(map(id, find_failures(self.program, function, self.signs)))
-        if id(node) in self._failures[function.name]:
-            return True
-        match node:
-            case ir.ProcessAt(processes=ir.Processes(clusters=clusters), ref=ref):
-                return not possible_names(self.program, function, ref) <= set(clusters)
-            case ir.MapItem(value=ir.Expr(type=ir.MapT(key=keys)), key=key):
-                return not possible_names(self.program, function, key) <= symmetric_names(self.program, keys)
-            case ir.Majority(owner=owner, members=members):
-                counted = possible_names(self.program, function, members)
-                if not counted <= countable(self.program):
-                    counted |= symmetric_names(self.program, owner.type)
-                return len(counted) > 1
-        return False
+        return id(node) in self._failures[function.name]

@@ -60,6 +60,7 @@ SKIPPING_STEPS = {
     "identities": "self.done = any(self.disks[i].blocks[0] for i in {d.id for d in self.disks})",
     "values": "self.done = any(1 // n > 0 for d in self.disks for n in d.peers_up.values())",
     "off-by-one": "self.done = any(len(d.blocks) >= 0 and d.blocks[0] for d in self.disks)",
+    "before-the-first": "i = -1\nself.done = any(d.up or (i < len(d.blocks) and d.blocks[i]) for d in self.disks)",
     "outdated-test": "for d in self.disks:\n  n = d.size\n  require(n is not None)\n  n = None\n  require(n > 0)",
 }
 
@@ -68,6 +69,7 @@ SAFE_STEPS = {
     "only-assertions": "for d in self.disks:\n  assert d.blocks[0]",
     "tested-index": "self.done = any(len(d.blocks) > 0 and d.blocks[0] for d in self.disks)",
     "tested-last-item": "self.done = any(d.blocks[-1] for d in self.disks if d.blocks)",
+    "tested-both-ends": "i = -1\nrequire(any(0 <= i < len(d.blocks) and d.blocks[i] for d in self.disks))",
     "index-in-range": "self.done = any(d.blocks[i] for d in self.disks for i in range(len(d.blocks)))",
     "tested-optional": "for d in self.disks:\n  if d.size is None:\n    continue\n  require(d.size > 0)",
     "tested-key": "self.done = any(d.id in d.peers_up and d.peers_up[d.id] > 0 for d in self.disks)",
@@ -158,6 +160,59 @@ def test_invariant_may_skip_a_failure_only_when_it_is_violated(invariant, may_sk
     assert not program.asymmetric
 
 
+RARE_FAILURES = """
+class Other(Process):
+    pass
+class Node(Process):
+    n: Bit = durable(0)
+    log: Annotated[tuple[bool, ...], AtMost(1)] = durable(())
+    seen: Map[Ref[Node], bool] = durable(every(False))
+    @action
+    def go(self) -> None:
+        self.n = 1
+    def saw(self, who: Ref[Process]) -> bool:
+        return self.seen[who]
+    def has(self, index: int) -> bool:
+        return index < len(self.log) and self.log[index]
+class Model(Protocol):
+    nodes: Cluster[Node] = cluster(2)
+    others: Cluster[Other] = cluster(1)
+    zero: int = 0
+    flag: bool = shared(False)
+    @action
+    def step(self) -> None:
+        require(sum(a.n for a in self.nodes) == 1)
+        self.flag = {test}
+    @invariant
+    def safe(self) -> bool:
+        return not self.flag or any(a.n == 1 for a in self.nodes)
+"""
+
+
+@pytest.mark.parametrize(
+    ("test", "error"),
+    [
+        ("any(a.n == FIRST or a.has(a.n - 2) for a in self.nodes)", "IndexError"),
+        ("any(a.n == FIRST or all(self.nodes[o.id].n == 0 for o in self.others) for a in self.nodes)", "LookupError"),
+        ("any(a.n == FIRST or all(a.saw(o.id) for o in self.others) for a in self.nodes)", "KeyError"),
+        ("any(k == FIRST or k // self.zero > 0 for k in {a.n for a in self.nodes})", "ZeroDivisionError"),
+    ],
+    ids=["negative-index", "other-cluster", "key-of-another-cluster", "parameter"],
+)
+@pytest.mark.parametrize("first", "01")
+def test_unlikely_failure_is_found_whichever_item_ends_the_iteration(first, test, error, tmp_path):
+    model = load(tmp_path, HEADER + RARE_FAILURES.format(test=test.replace("FIRST", first))).Model
+    assert compile_model(model).reorderings
+    with pytest.raises(ModelFailed, match=error):
+        check(model(), engine="reference", exactly=True, symmetry=True)
+
+
+def test_sign_of_an_index_is_found_without_following_each_path_to_it(tmp_path):
+    doubling = "".join(f"i{number + 1} = i{number} * i{number}\n" for number in range(40))
+    lookup = "self.done = any(i40 < len(d.blocks) and d.blocks[i40] for d in self.disks)"
+    assert not compile_model(disks(tmp_path, f"i0 = len(self.disks) % 2\n{doubling}{lookup}")).reorderings
+
+
 MEMBERS = "{d.id for d in self.disks}"
 
 
@@ -166,8 +221,9 @@ MEMBERS = "{d.id for d in self.disks}"
     [
         f"self.done = any(self.disks[i].blocks[rank(i)] for i in {MEMBERS})",
         f"self.done = any(self.disks[i].blocks[0] for i in {MEMBERS} for j in {MEMBERS} if i != j)",
+        f"self.done = any(d.up and any(self.disks[i].blocks[0] for i in {MEMBERS}) for d in self.disks)",
     ],
-    ids=["ranked", "nested"],
+    ids=["ranked", "nested", "in-a-cluster-loop"],
 )
 def test_set_of_members_is_tried_in_every_order_if_no_other_state_has_it(step, tmp_path):
     model = disks(tmp_path, step)
@@ -181,7 +237,7 @@ def test_assertion_after_a_guard_is_found_with_symmetry(tmp_path):
 
 
 def test_step_that_fails_only_in_an_image_fails_the_self_check(tmp_path, monkeypatch):
-    monkeypatch.setattr("quorate.checker.frontend.checks.hidden_failures.find_skips", lambda program, **options: [])
+    monkeypatch.setattr("quorate.checker.frontend.checks.hidden_failures.find_skips", lambda program: [])
     with pytest.raises(NotSymmetric):
         check(disks(tmp_path, GUARD_THEN_ASSERTION)(), engine="reference", symmetry=True, exactly=True)
 

@@ -56,6 +56,7 @@ other 1 b.log[a.n]
 other 1 checked(b)
 bool 8 (<int> > <int>)
 bool 1 (len(a.log) > 0)
+bool 1 (a.n - 1 < len(a.log) and a.log[a.n - 1] > 0)
 bool 2 (<bool> and <bool>)
 bool 2 (<bool> or <bool>)
 bool 1 (not <bool>)

@@ -32,6 +32,7 @@ from typing import Annotated
 from quorate.models.language import *
 Small = Annotated[int, Range(0, 2)]
 class Node(Process):
+    zero: int = parameter("zero")
     flag: bool = durable(False)
     marks: set[tuple[Small, Small]] = durable(set())
     maybe: Small | None = durable(None)
@@ -53,6 +54,7 @@ class Node(Process):
 FOOTER = """\
 class Model(Protocol):
     nodes: Cluster[Node] = cluster(1)
+    zero: int = 0
 """
 
 # A row is `kind weight source`, and `|` starts a new line.
@@ -67,6 +69,7 @@ int 1 present(self.table.get(x))
 int .5 present(self.maybe)
 int .5 (self.maybe + 0)
 int .5 (2 // x)
+int .5 (x // self.zero)
 int 1 self.guarded(x)
 int 1 self.checked(x)
 int .5 (<int> + <int>)
@@ -75,6 +78,7 @@ bool 8 (<int> > <int>)
 bool 2 self.flag
 bool 1 (x in self.table)
 bool 1 (x < len(self.log))
+bool 1 (x - 1 < len(self.log) and self.log[x - 1] > 0)
 bool 2 (<bool> and <bool>)
 bool 2 (<bool> or <bool>)
 bool 1 (not <bool>)
@@ -181,7 +185,7 @@ class OrderedSet(frozenset):
 
 def outcome(module, name, fields):
     node = module.Node.__new__(module.Node)
-    vars(node).update(fields, marks=set(fields["marks"]))
+    vars(node).update(fields, zero=0, marks=set(fields["marks"]))
     try:
         getattr(node, name)()
     except Disabled:

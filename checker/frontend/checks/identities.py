@@ -11,6 +11,7 @@ from collections.abc import Iterator
 from ....models.language import Process
 from ... import ir
 from ...ir.callgraph import reachable_functions, walk_reachable
+from ...ir.quorums import countable
 from ..iteration_order.loops import pattern_names
 
 _PROJECTIONS = (ir.RecordItem, ir.TupleItem, ir.SeqItem, ir.MapItem, ir.MapValues, ir.MapPairs, ir.Recast)
@@ -40,6 +41,31 @@ def possible_names(program: ir.Program, function: ir.Function, value: ir.Expr) -
             if any(other is not cls and issubclass(other, cls) for other in narrower):
                 names |= symmetric_names(program, ir.RefT(cls))
     return names
+
+
+def may_have_wrong_cluster(program: ir.Program, function: ir.Function, operation: ir.Expr) -> bool:
+    """Return whether a lookup or a test for a majority may fail because of the cluster that an identity belongs to."""
+    if len(program.clusters) < 2:
+        return False
+    match operation:
+        case ir.ProcessAt(processes=processes, ref=ref):
+            return not possible_names(program, function, ref) <= _list_clusters(program, processes)
+        case ir.MapItem(value=ir.Expr(type=ir.MapT(key=keys)), key=key):
+            return not possible_names(program, function, key) <= symmetric_names(program, keys)
+        case ir.Majority(owner=owner, members=members):
+            counted = possible_names(program, function, members)
+            if not counted <= countable(program):
+                counted |= symmetric_names(program, owner.type)
+            return len(counted) > 1
+    return False
+
+
+def _list_clusters(program: ir.Program, processes: ir.Expr) -> frozenset[str]:
+    """Return the clusters that a collection of processes is certain to have whole."""
+    if isinstance(processes, ir.Processes):
+        return frozenset(processes.clusters)
+    clusters = symmetric_names(program, processes.type)
+    return clusters if len(clusters) == 1 else frozenset()
 
 
 def unexpected_senders(program: ir.Program, function: ir.Function, value: ir.Expr) -> frozenset[str]:

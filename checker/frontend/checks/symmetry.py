@@ -60,7 +60,7 @@ def find_hiding_skips(program: ir.Program) -> Iterator[tuple[Skip, bool]]:
     """
     analyses: dict[str, OrderAnalysis] = {}
     iterations: dict[int, int] = {}
-    for skip in find_skips(program, trusts_parameters=True):
+    for skip in find_skips(program):
         analysis = analyse_function(program, skip.function, analyses)
         for source in filter(is_unordered, analysis.iterated[id(skip.iterable)]):
             if any(dependence.collection is source for dependence in analysis.found):

@@ -14,10 +14,12 @@ from collections.abc import Callable, Iterator, Sequence
 from functools import partial
 from typing import NamedTuple
 
+from ....models.language.memo import once_per_check
 from ... import ir
 from ...ir.callgraph import fields_written, walk_reachable
 from ...ir.monotonicity import evaluates_all, is_always_true
-from ...ir.signs import Signs
+from ...ir.signs import ProgramSigns, Signs
+from ..checks.identities import may_have_wrong_cluster
 from ..expressions.evaluation import free_variables, may_fail
 from .loops import assigned_locals, find_exits, pattern_names
 from .partial_maps import may_lack_keys
@@ -38,12 +40,10 @@ class Skip(NamedTuple):
     failure: ir.Node
 
 
-def find_skips(program: ir.Program, *, trusts_parameters: bool = False) -> list[Skip]:
-    """Return the iterations of the steps and invariants that can skip a failure without a violation of their own.
-
-    With `trusts_parameters`, a division by a parameter does not count.
-    """
-    analysis = _SkipAnalysis(program, trusts_parameters=trusts_parameters)
+@once_per_check
+def find_skips(program: ir.Program) -> list[Skip]:
+    """Return the iterations of the steps and invariants that can skip a failure without a violation of their own."""
+    analysis = _SkipAnalysis(program, ProgramSigns(program))
     conditions = [assumption.function for assumption in program.assumptions] + [
         condition.function for condition in program.fault_conditions
     ]
@@ -57,30 +57,22 @@ def find_skips(program: ir.Program, *, trusts_parameters: bool = False) -> list[
 def find_failures(program: ir.Program, function: ir.Function, signs: Signs | None = None) -> list[ir.Node]:
     """Return the operations of a function that may fail, and one for each call that may.
 
-    With `signs`, also return those that are too unlikely to fail for a warning, such as a negative index or
-    a lookup in a local map.
+    With `signs`, also return those that are too unlikely to fail for a warning, such as a negative index, a lookup in
+    a local map, or an identity of another cluster.
     """
-    return _SkipAnalysis(program, signs, trusts_maps=signs is None).failures(function)
+    return _SkipAnalysis(program, signs).failures(function)
 
 
 def fails_for_one_variable(program: ir.Program, function: str, test: ir.Expr, one: str, other: str) -> bool:
     """Return whether each part of a test that may fail is always evaluated, and reads only one of two variables."""
-    return _SkipAnalysis(program).fails_for_one_variable(function, test, one, other)
+    return _SkipAnalysis(program, ProgramSigns(program)).fails_for_one_variable(function, test, one, other)
 
 
 class _SkipAnalysis:
     """A traversal whose methods return the operations that may fail."""
 
-    def __init__(
-        self,
-        program: ir.Program,
-        signs: Signs | None = None,
-        trusts_parameters: bool = False,
-        trusts_maps: bool = False,
-    ) -> None:
-        self._trusts_maps = trusts_maps
+    def __init__(self, program: ir.Program, signs: Signs | ProgramSigns | None) -> None:
         self._signs = signs
-        self._trusts_parameters = trusts_parameters
         self.found: list[Skip] = []
         self._program = program
         self._failures: dict[tuple[str, Fatal], list[ir.Node]] = {}
@@ -210,8 +202,6 @@ class _SkipAnalysis:
                 return self._expr(condition, _independent(facts, frozenset({target.name}), False))
             case ir.Call(functions=functions):
                 failures += [failure for name in functions for failure in self.function(name, fatal)]
-            case ir.Arithmetic(right=ir.Parameter()) if self._trusts_parameters:
-                pass
             case ir.MapItem(value=whole, key=key) if self._may_lack_keys(whole):
                 if not _is_tested(key, whole, facts):
                     failures.append(expr)
@@ -222,16 +212,19 @@ class _SkipAnalysis:
         return failures + self._operands(expr, facts)
 
     def _may_lack_keys(self, table: ir.Expr) -> bool:
-        return not self._trusts_maps and may_lack_keys(self._program, self._current, table)
+        return self._signs is not None and may_lack_keys(self._program, self._current, table)
 
     def _rarely_fails(self, expr: ir.Expr, facts: Facts) -> bool:
         if self._signs is None:
             return False
-        if isinstance(expr, ir.SeqItem):
-            is_natural = partial(self._signs.is_natural, self._program.functions[self._current])
-            length = ir.Length(expr.index.place, ir.Int(), expr.value)
-            return not _has_lower_limit(expr.index, length, facts, is_natural)
-        return isinstance(expr, ir.Nth)
+        function = self._program.functions[self._current]
+        match expr:
+            case ir.SeqItem(value=whole, index=index):
+                length = ir.Length(index.place, ir.Int(), whole)
+                return not _has_lower_limit(index, length, facts, partial(self._signs.is_natural, function))
+            case ir.MapItem(value=whole, key=key) if _is_tested(key, whole, facts):
+                return False
+        return isinstance(expr, ir.Nth) or may_have_wrong_cluster(self._program, function, expr)
 
     def _comprehension(
         self, expr: ir.Expr, clauses: Sequence[ir.Generator], facts: Facts, fatal: Fatal
