@@ -19,7 +19,7 @@ from quorate.checker.strategies.traces.local_search import LocalSearch
 from ...budgets import AMPLE
 from ...support.verdict_samples import CORRECT, COUNTER, assert_mostly_decided
 from ...tiers import thin
-from . import campaign, modes
+from . import automatic_modes, campaign, modes, proof_modes, search_modes
 from .case import Case
 from .comparison import choose_modes, compare
 from .models.generator import generate
@@ -105,7 +105,7 @@ def test_a_short_turn_on_the_queues_matches_the_oracle(tmp_path):
 
 
 def test_every_mode_matches_the_oracle_on_a_few_models(monkeypatch, tmp_path):
-    monkeypatch.setattr(modes, "PROOF_SECONDS", AMPLE)
+    monkeypatch.setattr(proof_modes, "PROOF_SECONDS", AMPLE)
     counts = run_seeds((24, 25, 26, 28), choose_modes, tmp_path)
     for outcome in ("automatic: holds", "automatic: violated", "prove: proved", "prove: violated"):
         assert counts[outcome], counts
@@ -113,7 +113,7 @@ def test_every_mode_matches_the_oracle_on_a_few_models(monkeypatch, tmp_path):
 
 @pytest.mark.slow
 def test_every_mode_matches_the_oracle(monkeypatch, tmp_path):
-    monkeypatch.setattr(modes, "PROOF_SECONDS", AMPLE)
+    monkeypatch.setattr(proof_modes, "PROOF_SECONDS", AMPLE)
     models = 12
     counts = run_seeds(range(24, 24 + models), choose_modes, tmp_path)
     for mode in ("exactly", "symmetry", "unbounded", "automatic", "recovery", "native"):
@@ -151,7 +151,9 @@ def test_oracle_counts_states_and_finds_the_bug_above_the_bound(tmp_path):
 @pytest.fixture
 def tamper(monkeypatch):
     """Return a function that overwrites fields of every result of `check`."""
-    return lambda **fields: monkeypatch.setattr(modes, "check", lambda *a, **k: replace(check(*a, **k), **fields))
+    return lambda **fields: monkeypatch.setattr(
+        search_modes, "check", lambda *a, **k: replace(check(*a, **k), **fields)
+    )
 
 
 @pytest.mark.parametrize(("mode", "kind"), [("exactly", "wrong pass"), ("automatic", "untrue complete")])
@@ -184,7 +186,7 @@ def test_vacuous_pass_is_noticed(tamper, tmp_path):
 def test_untrue_complete_is_noticed(source, kind, monkeypatch, tmp_path):
     coverage = Coverage({"top": 1}, {"top": 1}, (), 0, {"top": 1}, {}, (), ())
     monkeypatch.setattr(
-        modes, "check_for", lambda model, *_, **__: replace(check(model, exactly=True), coverage=coverage)
+        automatic_modes, "check_for", lambda model, *_, **__: replace(check(model, exactly=True), coverage=coverage)
     )
     assert kinds(source, "automatic", tmp_path) == [f"untrue complete, {kind}"]
 
@@ -193,7 +195,7 @@ def test_untrue_complete_is_noticed(source, kind, monkeypatch, tmp_path):
 def test_proof_is_held_to_the_bounds_that_it_lifts(unbounded, expected, monkeypatch, tmp_path):
     proved = ObligationResult(Obligation("initiation", "low"), Answer.PROVED, 0.0)
     proof = Proof("Model", {"top": 1}, ("low",), (), (proved,), 0.0, unbounded)
-    monkeypatch.setattr(modes, "prove", lambda *_, **__: proof)
+    monkeypatch.setattr(proof_modes, "prove", lambda *_, **__: proof)
     assert kinds(COUNTER, "prove", tmp_path) == expected
 
 
@@ -230,7 +232,7 @@ def test_campaign_reduces_saves_and_repeats_a_crash(monkeypatch, tmp_path):
     path, found = tmp_path / "counter.py", tmp_path / "found"
     path.write_text(COUNTER)
     with monkeypatch.context() as patch:
-        patch.setattr(modes, "check", crash)
+        patch.setattr(search_modes, "check", crash)
         assert campaign.main([str(path), "--mode", "exactly", "--output", str(found)]) == 1
         (saved,) = found.glob("exactly-AssertionError-*/counter.py")
         assert "advance" in saved.read_text()

@@ -8,7 +8,7 @@ from quorate.checker.engines.symbolic.solving import houdini
 from quorate.checker.pipeline.proving import induction
 
 from ....budgets import AMPLE
-from .. import modes
+from .. import proof_modes
 from ..comparison import compare
 from ..models.generator import generate as generate_general
 from .generator import generate
@@ -51,7 +51,7 @@ def test_the_oracle_and_the_product_agree_on_generated_logs(tmp_path):
 
 
 def test_hinted_proofs_match_the_oracle(monkeypatch, tmp_path):
-    monkeypatch.setattr(modes, "PROOF_SECONDS", AMPLE)
+    monkeypatch.setattr(proof_modes, "PROOF_SECONDS", AMPLE)
     counts = run([LATE_BUG, *map(generate_general, range(3))], "prove-hinted", tmp_path)
     assert counts["prove-hinted: violated"], counts
 
@@ -59,7 +59,7 @@ def test_hinted_proofs_match_the_oracle(monkeypatch, tmp_path):
 def test_the_fuzzer_notices_an_answer_that_outlives_its_lemma(monkeypatch, tmp_path):
     monkeypatch.setattr(houdini, "_stands_without", lambda outcome, dropped: outcome.needs is not None)
     monkeypatch.setattr(induction.ProofAttempt, "_validate", lambda attempt, proof: proof)
-    monkeypatch.setattr(modes, "PROOF_SECONDS", AMPLE)
+    monkeypatch.setattr(proof_modes, "PROOF_SECONDS", AMPLE)
     monkeypatch.setattr("quorate.checker.pipeline.proving.search.ViolationSearch.quick", None)
     failures = compare(LATE_BUG, 0, ["prove-hinted"], tmp_path).failures
     assert [failure.what for failure in failures] == ["false proof, misses a violation"]
