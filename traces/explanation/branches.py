@@ -6,11 +6,11 @@ import ast
 from collections.abc import Iterator
 from contextlib import contextmanager
 from types import CodeType, FrameType, FunctionType, ModuleType
-from typing import Any, NamedTuple
+from typing import NamedTuple
 
 from ...checker.semantics import System
 from ...models.language import Protocol, sync
-from ...models.language.tracing import Tracing
+from ...models.language.tracing import watch_lines
 from ..display.model_values import format_source_path
 from .why.scope import Unexplained, find_function_node, load_source_text
 
@@ -51,7 +51,8 @@ class BranchCoverage:
         for process in shape.shapes.values():
             names = [*(m.name for m in process.actions), *(h.name for h in process.handlers.values())]
             functions.update(_find_reachable_functions(process.cls, [*names, *filter(None, [process.restart])]))
-        self._forks = {function.__code__: _find_branch_points(function.__code__) for function in functions}
+        found = {function.__code__: _find_branch_points(function.__code__) for function in functions}
+        self._forks = {code: forks for code, forks in found.items() if forks}
 
     @property
     def arms(self) -> frozenset[Arm]:
@@ -62,35 +63,20 @@ class BranchCoverage:
     def record(self) -> Iterator[set[Arm]]:
         """Collect the branches taken inside the context."""
         taken: set[Arm] = set()
+        testing: dict[FrameType, tuple[int, BranchPoint]] = {}
 
-        def enter(frame: FrameType, event: str, _: object) -> Any:
-            forks = self._forks.get(frame.f_code)
-            return _FrameTracer(forks, taken).note if forks else None
+        def note(frame: FrameType, line: int | None) -> None:
+            if frame in testing:
+                first, fork = testing[frame]
+                if line is None or not first <= line <= fork.last:
+                    taken.add(fork.arms[line != fork.body])
+                    del testing[frame]
+            forks = self._forks[frame.f_code]
+            if line is not None and line in forks:
+                testing[frame] = line, forks[line]
 
-        with Tracing(enter):
+        with watch_lines(self._forks, note):
             yield taken
-
-
-class _FrameTracer:
-    """Line tracer for one function call."""
-
-    def __init__(self, forks: BranchPoints, taken: set[Arm]) -> None:
-        self._forks = forks
-        self._taken = taken
-        self._at: tuple[int, BranchPoint] | None = None
-
-    def note(self, frame: FrameType, event: str, _: object) -> Any:
-        """Handle a `sys.settrace` event."""
-        line = frame.f_lineno
-        if self._at and event == "exception":
-            self._at = None
-        elif self._at and (event == "return" or not self._at[0] <= line <= self._at[1].last):
-            fork = self._at[1]
-            self._taken.add(fork.arms[line != fork.body])
-            self._at = None
-        if event == "line" and line in self._forks:
-            self._at = line, self._forks[line]
-        return self.note
 
 
 def _find_branch_points(code: CodeType) -> BranchPoints:
