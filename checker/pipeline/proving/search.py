@@ -116,7 +116,7 @@ class ViolationSearch:
         if not evidence:
             groups = (ParameterRole.CLUSTER, ParameterRole.SYMBOLS)
             sizes = [name for name in self.free if self._bounds.roles.get(name) in groups]
-            evidence = self.above(tuple(self.free), sizes, SEARCH_TRANSITIONS, is_small).found
+            evidence = self.above(tuple(self.free), sizes, SEARCH_TRANSITIONS, is_small, branches=False).found
             if _is_overflow(evidence):  # it shows only that the model does not support those bounds
                 evidence = None
         if evidence:
@@ -179,11 +179,13 @@ class ViolationSearch:
             return evidence
         return shrink_violation(evidence, self._bounds.declared, self._query.options)
 
-    def above(self, lifted: Sequence[str], sizes: Collection[str], budget: int, is_small: bool) -> RaisedSearch:
+    def above(
+        self, lifted: Sequence[str], sizes: Collection[str], budget: int, is_small: bool, *, branches: bool = True
+    ) -> RaisedSearch:
         """Survey the model with the `lifted` parameters raised, in `budget` transitions. `sizes` are those of groups.
 
         Each is raised on its own as well as with the others, since a bug may need one bound to overtake another. A
-        model `is_small` if the survey at its given parameters is exhaustive.
+        model `is_small` if the survey at its given parameters is exhaustive. `branches` is as in `survey`.
         """
         model = self.goal.plain
         given = self._bounds.declared
@@ -208,7 +210,8 @@ class ViolationSearch:
                 continue
             tried.append(parameters)
             self.heartbeat()
-            surveyed = survey(compiled.problem, allowed, covered, branches=not is_tight or some == names)
+            traces_branches = branches and (not is_tight or some == names)
+            surveyed = survey(compiled.problem, allowed, covered, branches=traces_branches)
             if evidence := self._evidence(compiled, surveyed):
                 return RaisedSearch(self._at_lower_bounds(evidence, parameters), surveys, covered)
             surveys.append((compiled.problem.system, surveyed))
@@ -305,7 +308,7 @@ class ViolationSearch:
         return found
 
     def _survey(self, compiled: CompiledProblem) -> tuple[Evidence, bool]:
-        surveyed = survey(compiled.problem)
+        surveyed = survey(compiled.problem, branches=False)
         return self._evidence(compiled, surveyed), surveyed.exhaustive
 
     def _evidence(self, compiled: CompiledProblem, surveyed: Survey) -> Evidence:
