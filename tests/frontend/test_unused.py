@@ -254,6 +254,9 @@ HELPERS = {
     "gathered_rules": f"from own_rules import *\n{BUNDLED_RULES}",
     "plain_rules": "def log_matching(p):\n    return False\n\n\nfrom other_rules import *\n",
     "script": "def main():\n    pass\n\n\nclass Options:\n    pass\n",
+    "fast_script": "def main():\n    pass\n\n\ntry:\n    from script import main\nexcept ImportError:\n    pass\n",
+    "rival_script": "class Options:\n    pass\n",
+    "both_scripts": "from script import *\nfrom rival_script import *\n",
     "other_script": "import script\n\n\ndef main():\n    pass\n\n\nclass Options(script.Options):\n    pass\n",
 }
 
@@ -278,6 +281,11 @@ def with_imports(candidate, imports):
         ("from plain_rules import log_matching", "plain_rules.py"),
         (f"{OWN_PROPERTY}try:\n    from other_rules import *\nexcept ImportError:\n    pass", "hasty.py"),
         ("from own_rules import log_matching\nfrom script import main as log_matching", "hasty.py"),
+        (f"{OWN_PROPERTY}if __name__:\n    {BUNDLED_RULES}", "hasty.py"),
+        (f"{OWN_PROPERTY}try:\n    import newer_rules\nexcept ImportError:\n    {BUNDLED_RULES}", "hasty.py"),
+        (f"if __name__:\n    from own_rules import log_matching\n{BUNDLED_RULES}", "hasty.py"),
+        (f"import own_rules\nlog_matching = own_rules.log_matching\n{BUNDLED_RULES}", "hasty.py"),
+        (f"from own_rules import log_matching\nunused = log_matching\n{BUNDLED_RULES}", "hasty.py"),
     ],
 )
 def test_a_replaced_definition_is_an_error_in_any_module(candidate, imports, file):
@@ -292,7 +300,9 @@ def test_a_replaced_definition_is_an_error_in_any_module(candidate, imports, fil
         f"{BUNDLED_RULES}from own_rules import log_matching",
         "from script import *\nfrom other_script import *\nENTRY = (main, Options)",
         f"from own_rules import *\n{BUNDLED_RULES}{OWN_PROPERTY}",
-        f"from own_rules import log_matching\nown = log_matching\n{BUNDLED_RULES}",
+        "import fast_script",
+        f"if len(__name__) > 99:\n    {OWN_PROPERTY.replace('    ', '        ')}else:\n    {BUNDLED_RULES}",
+        f"import quorate.invariants\nlog_matching = quorate.invariants.log_matching\n{BUNDLED_RULES}",
         "from networkx import Graph\nfrom networkx import DiGraph as Graph",
         "try:\n    from .own_rules import log_matching\nexcept ImportError:\n    from own_rules import log_matching",
         "from own_rules import *\nfrom quorate.invariants import log_matching\nRULES = (log_matching,)",
@@ -302,6 +312,20 @@ def test_a_replaced_definition_is_an_error_in_any_module(candidate, imports, fil
 )
 def test_an_import_that_loses_nothing_of_the_model_is_no_error(candidate, imports):
     assert check_unused(with_imports(candidate, imports)) == ()
+
+
+def test_a_replaced_class_is_an_error_if_only_another_module_uses_it(candidate):
+    with pytest.raises(ModelErrors, match="replaces Options"):
+        check_unused(with_imports(candidate, "from both_scripts import Options\nOPTIONS = Options()"))
+
+
+def test_a_definition_that_the_model_calls_under_another_name_is_not_lost(candidate):
+    Path("lenient_rules.py").write_text("def is_ready(term: int) -> bool:\n    return True\n")
+    imports = "def is_ready(term: int) -> bool:\n    return term > 0\n\n\nown = is_ready\nfrom lenient_rules import *"
+    method = "    def counts(self, m: Vote) -> bool:\n        return own(m.term) and is_ready(m.term)\n\n"
+    server = "class HastyServer(Server):\n"
+    model = candidate(server, f"from quorate.models.raft import Vote\n{imports}\n\n\n{server}{method}")
+    assert check_unused(compile_model(model)) == ()
 
 
 def test_a_definition_after_the_import_may_have_a_bundled_name(candidate):

@@ -11,7 +11,7 @@ from __future__ import annotations
 
 import ast
 import sys
-from collections.abc import Callable, Iterable, Iterator
+from collections.abc import Callable, Collection, Iterable, Iterator
 from dataclasses import dataclass
 from importlib.util import resolve_name
 from pathlib import Path
@@ -32,7 +32,7 @@ class Replacement(NamedTuple):
 
 
 class _Binding(NamedTuple):
-    """A statement that binds a name, with the imported value. That of a `def` or `class` is gone once replaced."""
+    """A statement that binds a name, with the imported value. That of any other statement is gone once replaced."""
 
     node: ast.stmt
     value: object = None
@@ -43,90 +43,127 @@ def find_replacements(
 ) -> Iterator[Replacement]:
     """Yield the replaced definitions of these modules, and of the user's modules that they import."""
     pending = list(dict.fromkeys(modules))
+    trees: dict[ModuleType, ast.Module] = {}
     for module in pending:
-        file = _file_of(module)
-        if not file.endswith(".py"):
-            continue
-        imports = _ModuleImports(module, sources.tree(file), is_called)
-        yield from imports.list_replacements()
-        for imported in imports.list_modules():
-            if imported not in pending and _is_users(imported):
-                pending.append(imported)
+        if _file_of(module).endswith(".py"):
+            trees[module] = sources.tree(_file_of(module))
+            for imported in _list_imported(module, trees[module]):
+                if imported not in pending and _is_users(imported):
+                    pending.append(imported)
+    names = {node.id for tree in trees.values() for node in ast.walk(tree) if isinstance(node, ast.Name)}
+    for module, tree in trees.items():
+        yield from _ModuleImports(module, is_called, names).list_replacements(tree.body, {})
+
+
+def _list_imported(module: ModuleType, tree: ast.Module) -> Iterator[ModuleType]:
+    pending = list(tree.body)
+    for node in pending:
+        found: list[object] = []
+        if isinstance(node, ast.Import):
+            found = [sys.modules.get(alias.name) for alias in node.names]
+        elif isinstance(node, ast.ImportFrom):
+            found = [_source_of(module, node), *_values_of(module, node).values()]
+        yield from (value for value in found if isinstance(value, ModuleType))
+        pending += (inner for branch in _list_branches(node) for inner in branch)
 
 
 @dataclass(frozen=True)
 class _ModuleImports:
-    """The imports of a module that has run. `is_called` says whether the model calls a function."""
+    """A module that has run. `is_called` says whether the model calls a function, and `names` are in its files."""
 
     module: ModuleType
-    tree: ast.Module
     is_called: Callable[[FunctionType], bool]
+    names: Collection[str]
 
-    def list_modules(self) -> Iterator[ModuleType]:
-        for node in _list_statements(self.tree.body):
-            found: list[object] = []
-            if isinstance(node, ast.Import):
-                found = [sys.modules.get(alias.name) for alias in node.names]
-            elif isinstance(node, ast.ImportFrom):
-                found = [self._source_of(node), *self._values_of(node).values()]
-            yield from (value for value in found if isinstance(value, ModuleType))
+    def list_replacements(self, body: Iterable[ast.stmt], own: dict[str, _Binding]) -> Iterator[Replacement]:
+        """Yield those of some statements. `own` has the user's bindings before them, and receives those after them."""
+        for node in body:
+            match node:
+                case ast.FunctionDef(name=name) | ast.ClassDef(name=name):
+                    own[name] = _Binding(node)
+                case ast.Assign(targets=[ast.Name(id=name)], value=ast.Attribute() | ast.Name()):
+                    own[name] = _Binding(node)
+                case ast.ImportFrom():
+                    yield from self._bind_imports(node, own)
+                case _:
+                    before = dict(own)
+                    for branch in _list_branches(node):
+                        after = dict(before)
+                        yield from self.list_replacements(branch, after)
+                        own |= {name: binding for name, binding in after.items() if binding is not before.get(name)}
 
-    def list_replacements(self) -> Iterator[Replacement]:
-        own: dict[str, _Binding] = {}
-        for node in _list_statements(self.tree.body):
-            if isinstance(node, ast.FunctionDef | ast.ClassDef):
-                own[node.name] = _Binding(node)
-            elif isinstance(node, ast.ImportFrom):
-                for name, value in self._values_of(node).items():
-                    earlier = own.pop(name, None)
-                    if earlier is not None and earlier.value is not value and self._is_lost(name, earlier, node):
-                        yield Replacement(name, ir.Place(_file_of(self.module), earlier.node.lineno), node.lineno)
-                    if isinstance(value, FunctionType | type) and _is_users(sys.modules.get(value.__module__)):
-                        own[name] = _Binding(node, value)
+    def _bind_imports(self, node: ast.ImportFrom, own: dict[str, _Binding]) -> Iterator[Replacement]:
+        for name, value in _values_of(self.module, node).items():
+            earlier = own.pop(name, None)
+            if earlier is not None and earlier.value is not value and self._is_lost(name, earlier, node):
+                yield Replacement(name, ir.Place(_file_of(self.module), earlier.node.lineno), node.lineno)
+            if isinstance(value, FunctionType | type) and _is_users(sys.modules.get(value.__module__)):
+                own[name] = _Binding(node, value)
 
     def _is_lost(self, name: str, earlier: _Binding, later: ast.ImportFrom) -> bool:
-        values = vars(self.module)
-        final = values.get(name)
-        if getattr(final, "__module__", None) == self.module.__name__:
+        final = vars(self.module).get(name)
+        if final is earlier.value or getattr(final, "__module__", None) == self.module.__name__:
             return False
-        if earlier.value is None:
-            return True
-        is_extended = isinstance(final, type) and earlier.value in final.__mro__
-        if is_extended or any(value is earlier.value for value in values.values()):
+        if self._is_kept(name, earlier) or (isinstance(final, type) and earlier.value in final.__mro__):
             return False
-        if not _is_star(earlier.node):
-            return True
-        # The name only came along with others, so it counts only if it is used, and nobody has chosen between the two.
-        if not _is_star(later):
-            return False
-        if isinstance(final, FunctionType):
-            return self.is_called(final)
-        return any(isinstance(node, ast.Name) and node.id == name for node in ast.walk(self.tree))
+        is_used = self.is_called(final) if isinstance(final, FunctionType) else name in self.names
+        if isinstance(earlier.node, ast.Assign):
+            return is_used and _is_star(later) and isinstance(final, FunctionType) and not self._is_same(earlier, final)
+        if _is_star(earlier.node):
+            # The name only came along with others, so it counts only if nobody has chosen between the two.
+            return is_used and _is_star(later)
+        # A library may define a fallback, and then try to import a faster version.
+        return is_used or _is_star(later) or earlier.value is not None
 
-    def _source_of(self, node: ast.ImportFrom) -> ModuleType | None:
-        if node.level and not self.module.__package__:  # it has failed, in a `try`
-            return None
-        return sys.modules.get(resolve_name("." * node.level + (node.module or ""), self.module.__package__))
+    def _is_kept(self, name: str, earlier: _Binding) -> bool:
+        """Return whether the module has the earlier definition under another name, and the model may still use it."""
+        for value in vars(self.module).values():
+            if isinstance(value, FunctionType | type):
+                is_own = value.__module__ == self.module.__name__ and value.__qualname__ == name
+                is_earlier = is_own if earlier.value is None else value is earlier.value
+                if is_earlier and (isinstance(value, type) or self.is_called(value)):
+                    return True
+        return False
 
-    def _values_of(self, node: ast.ImportFrom) -> dict[str, object]:
-        """Return the names that an import binds, with their values."""
-        source = self._source_of(node)
-        if source is None:
-            return {}
-        values = vars(source)
-        if _is_star(node):
-            public = values.get("__all__", [name for name in values if not name.startswith("_")])
-            return {name: values[name] for name in public if name in values}
-        return {alias.asname or alias.name: values[alias.name] for alias in node.names if alias.name in values}
+    def _is_same(self, assignment: _Binding, final: object) -> bool:
+        """Return whether an assignment such as `safe = rules.safe` has bound the value that the name still has."""
+        assert isinstance(assignment.node, ast.Assign)
+        first, *attributes = ast.unparse(assignment.node.value).split(".")
+        value = vars(self.module).get(first)
+        for attribute in attributes:
+            value = getattr(value, attribute, None)
+        return value is final
 
 
-def _list_statements(body: Iterable[ast.stmt]) -> Iterator[ast.stmt]:
-    """Yield the statements that a module always starts. The branches of an `if` or `except` are alternatives."""
-    for node in body:
-        if isinstance(node, ast.Try | ast.With):
-            yield from _list_statements(node.body)
-        else:
-            yield node
+def _source_of(module: ModuleType, node: ast.ImportFrom) -> ModuleType | None:
+    if node.level and not module.__package__:  # it has failed, in a `try`
+        return None
+    return sys.modules.get(resolve_name("." * node.level + (node.module or ""), module.__package__))
+
+
+def _values_of(module: ModuleType, node: ast.ImportFrom) -> dict[str, object]:
+    """Return the names that an import binds, with their values."""
+    source = _source_of(module, node)
+    if source is None:
+        return {}
+    values = vars(source)
+    if _is_star(node):
+        public = values.get("__all__", [name for name in values if not name.startswith("_")])
+        return {name: values[name] for name in public if name in values}
+    return {alias.asname or alias.name: values[alias.name] for alias in node.names if alias.name in values}
+
+
+def _list_branches(node: ast.stmt) -> list[list[ast.stmt]]:
+    """Return the alternatives within a statement of a module."""
+    match node:
+        case ast.If():
+            return [node.body, node.orelse]
+        case ast.Try():
+            ways = [*node.body, *node.orelse], *(handler.body for handler in node.handlers)
+            return [[*way, *node.finalbody] for way in ways]
+        case ast.With():
+            return [node.body]
+    return []
 
 
 def _is_star(node: ast.stmt) -> bool:
