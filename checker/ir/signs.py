@@ -53,6 +53,10 @@ class Signs:
         """Return whether a value in a function has no negative number."""
         return self._natural(function, value, ())
 
+    def list_changed(self, function: ir.Function) -> Collection[str]:
+        """Return the fields that may have left their domains when a function runs."""
+        return self._changed
+
     def _natural(self, function: ir.Function, value: ir.Expr, path: Path) -> bool:
         def every(*values: ir.Node | None, path: Path = path) -> bool:
             return all(self._natural(function, operand, path) for operand in values if isinstance(operand, ir.Expr))
@@ -160,6 +164,10 @@ class ProgramSigns:
     def is_natural(self, function: ir.Function, value: ir.Expr) -> bool:
         """Return whether a value in a function has no negative number, whichever entry point has called it."""
         return all(signs.is_natural(function, value) for signs in self._of_callers[function.name])
+
+    def list_changed(self, function: ir.Function) -> Collection[str]:
+        """Return the fields that may have left their domains when a function runs."""
+        return {field for signs in self._of_callers[function.name] for field in signs.list_changed(function)}
 
     @cached_property
     def _of_callers(self) -> Mapping[str, list[Signs]]:

@@ -170,6 +170,15 @@ class Node(Process):
     @action
     def go(self) -> None:
         self.n = 1
+    chosen: Map[Bit, bool] = durable(every(True))
+    def is_chosen(self, slot: Bit) -> bool:
+        return self.chosen[slot]
+    def drains(self) -> bool:
+        rest = (True, True) + self.log
+        for index in range(len(rest)):
+            if rest[index]:
+                rest = rest[1:]
+        return True
     def saw(self, who: Ref[Process]) -> bool:
         return self.seen[who]
     def has(self, index: int) -> bool:
@@ -179,32 +188,76 @@ class Model(Protocol):
     others: Cluster[Other] = cluster(1)
     zero: int = 0
     flag: bool = shared(False)
+    slot: Bit = shared(0)
+    who: Ref[Node] | None = shared(None)
+    def choose(self, who: Ref[Process]) -> None:
+        self.who = who
     @action
     def step(self) -> None:
         require(sum(a.n for a in self.nodes) == 1)
+        self.slot += 2
+        self.choose(only(o.id for o in self.others))
         self.flag = {test}
+        self.slot, self.who = 0, None
     @invariant
     def safe(self) -> bool:
         return not self.flag or any(a.n == 1 for a in self.nodes)
 """
 
 
-@pytest.mark.parametrize(
-    ("test", "error"),
-    [
-        ("any(a.n == FIRST or a.has(a.n - 2) for a in self.nodes)", "IndexError"),
-        ("any(a.n == FIRST or all(self.nodes[o.id].n == 0 for o in self.others) for a in self.nodes)", "LookupError"),
-        ("any(a.n == FIRST or all(a.saw(o.id) for o in self.others) for a in self.nodes)", "KeyError"),
-        ("any(k == FIRST or k // self.zero > 0 for k in {a.n for a in self.nodes})", "ZeroDivisionError"),
-    ],
-    ids=["negative-index", "other-cluster", "key-of-another-cluster", "parameter"],
-)
+FAILING_ITEMS = {
+    "negative-index": ("a.has(a.n - 2)", "IndexError"),
+    "other-cluster": ("all(self.nodes[o.id].n == 0 for o in self.others)", "LookupError"),
+    "key-of-another-cluster": ("all(a.saw(o.id) for o in self.others)", "KeyError"),
+    "other-cluster-in-a-field": ("self.who is not None and a.seen[self.who]", "KeyError"),
+    "annotated-key": ("a.is_chosen(a.n + 2)", "KeyError"),
+    "changed-field": ("a.chosen[self.slot]", "KeyError"),
+    "shrinking-list": ("a.drains()", "IndexError"),
+    "test-of-another-domain": (
+        "any(i < len(self.domain(Bit)) and self.domain(Other)[i] is None for i in range(2))",
+        "IndexError",
+    ),
+}
+RARE_TESTS = {
+    **{
+        name: (f"any(a.n == FIRST or ({item}) for a in self.nodes)", why) for name, (item, why) in FAILING_ITEMS.items()
+    },
+    "parameter": ("any(k == FIRST or k // self.zero > 0 for k in {a.n for a in self.nodes})", "ZeroDivisionError"),
+    "isdisjoint": ("{True}.isdisjoint(a.n == FIRST or a.log[0] for a in self.nodes)", "IndexError"),
+    "issuperset": ("{False}.issuperset(a.n == FIRST or a.log[0] for a in self.nodes)", "IndexError"),
+}
+
+
+@pytest.mark.parametrize("name", RARE_TESTS)
 @pytest.mark.parametrize("first", "01")
-def test_unlikely_failure_is_found_whichever_item_ends_the_iteration(first, test, error, tmp_path):
+def test_unlikely_failure_is_found_whichever_item_ends_the_iteration(first, name, tmp_path):
+    test, error = RARE_TESTS[name]
     model = load(tmp_path, HEADER + RARE_FAILURES.format(test=test.replace("FIRST", first))).Model
     assert compile_model(model).reorderings
     with pytest.raises(ModelFailed, match=error):
         check(model(), engine="reference", exactly=True, symmetry=True)
+
+
+@pytest.mark.parametrize(
+    "test",
+    [
+        "a.is_chosen(b.n)",
+        "all(a.is_chosen(slot) for slot in self.domain(Bit))",
+        "b.n <= a.n and a.n - b.n < len(a.log) and a.log[a.n - b.n]",
+        "b.n < a.n and a.n - b.n - 1 < len(a.log) and a.log[a.n - b.n - 1]",
+        "all(a.log[i - 1] for i in range(b.n + 1, len(a.log)))",
+    ],
+)
+def test_lookup_that_cannot_fail_keeps_the_symmetry_of_nested_iterations(test, tmp_path):
+    whole = f"any(a.n > 0 and ({test}) for a in self.nodes for b in self.nodes)"
+    program = compile_model(load(tmp_path, HEADER + RARE_FAILURES.format(test=whole)).Model)
+    assert (program.reorderings, program.asymmetric) == ((), frozenset())
+
+
+def test_isdisjoint_stops_at_the_deciding_item_of_a_list_in_machine_code(tmp_path):
+    test = "not {1}.isdisjoint(1 // (1 - k) for k in [0, 1])"
+    model = load(tmp_path, HEADER + RARE_FAILURES.format(test=test)).Model
+    assert result_of(model, engine="native") == "holds"
 
 
 def test_sign_of_an_index_is_found_without_following_each_path_to_it(tmp_path):

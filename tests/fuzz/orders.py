@@ -18,7 +18,7 @@ from textwrap import indent
 from quorate.checker.frontend import compile_model
 from quorate.checker.semantics import Outcome, StepFailed
 from quorate.checker.semantics.state import freeze_value
-from quorate.models.language import ModelError
+from quorate.models.language import Map, ModelError
 from quorate.models.language.decorators import Disabled
 from quorate.models.language.memo import unchanging_models
 
@@ -39,12 +39,21 @@ class Node(Process):
     log: Annotated[tuple[Small, ...], AtMost(2)] = durable(())
     items: frozenset[Small] = durable(frozenset())
     table: dict[Small, Small] = durable({})
+    chosen: Map[Small, Small] = durable(every(0))
     def guarded(self, x: int) -> int:
         require(x != 1)
         return x
     def checked(self, x: int) -> int:
         assert x != 2
         return x
+    def at(self, slot: Small) -> int:
+        return self.chosen[slot]
+    def drained(self, x: int) -> int:
+        rest = self.log
+        for i in range(len(rest)):
+            if rest[i] < x:
+                rest = rest[1:]
+        return len(rest)
     def post(self, key: tuple[int, int]) -> None:
         require(key not in self.marks)
         self.marks.add(key)
@@ -70,6 +79,9 @@ int .5 present(self.maybe)
 int .5 (self.maybe + 0)
 int .5 (2 // x)
 int .5 (x // self.zero)
+int .5 self.at(x)
+int .5 self.at(x + 1)
+int .5 self.drained(x)
 int 1 self.guarded(x)
 int 1 self.checked(x)
 int .5 (<int> + <int>)
@@ -210,6 +222,7 @@ def draw_fields(random):
         "log": tuple(random.choices(range(3), k=random.randrange(3))),
         "items": frozenset(members),
         "table": {key: random.randrange(3) for key in keys},
+        "chosen": Map({0: 2, 1: 0, 2: 1}),
     }
 
 

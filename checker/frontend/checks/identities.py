@@ -12,6 +12,8 @@ from ....models.language import Process
 from ... import ir
 from ...ir.callgraph import reachable_functions, walk_reachable
 from ...ir.quorums import countable
+from ...ir.value_flow import Value, flow_of
+from ...semantics.traversal import BreadthFirst
 from ..iteration_order.loops import pattern_names
 
 _PROJECTIONS = (ir.RecordItem, ir.TupleItem, ir.SeqItem, ir.MapItem, ir.MapValues, ir.MapPairs, ir.Recast)
@@ -49,15 +51,31 @@ def may_have_wrong_cluster(program: ir.Program, function: ir.Function, operation
         return False
     match operation:
         case ir.ProcessAt(processes=processes, ref=ref):
-            return not possible_names(program, function, ref) <= _list_clusters(program, processes)
+            return not _names_within_step(program, function, ref) <= _list_clusters(program, processes)
         case ir.MapItem(value=ir.Expr(type=ir.MapT(key=keys)), key=key):
-            return not possible_names(program, function, key) <= symmetric_names(program, keys)
+            return not _names_within_step(program, function, key) <= symmetric_names(program, keys)
         case ir.Majority(owner=owner, members=members):
-            counted = possible_names(program, function, members)
+            counted = _names_within_step(program, function, members)
             if not counted <= countable(program):
                 counted |= symmetric_names(program, owner.type)
             return len(counted) > 1
     return False
+
+
+def _names_within_step(program: ir.Program, function: ir.Function, value: ir.Expr) -> frozenset[str]:
+    """Return `possible_names`, and those in the fields that a value reads, whose types hold only between steps."""
+    flow = flow_of(program)
+
+    def list_stored(found: Value) -> Iterator[Value]:
+        for owner, source, _ in _trace(program, program.functions[found.function], found.expr):
+            if isinstance(source, ir.ReadField):
+                yield from flow.operands(Value(owner.name, source))
+
+    names = possible_names(program, function, value)
+    for stored in BreadthFirst(list_stored(Value(function.name, value)), list_stored):
+        declared = symmetric_names(program, stored.expr.type)
+        names |= possible_names(program, program.functions[stored.function], stored.expr) - declared
+    return names
 
 
 def _list_clusters(program: ir.Program, processes: ir.Expr) -> frozenset[str]:

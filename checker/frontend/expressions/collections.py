@@ -13,7 +13,6 @@ from ..aliasing.origins import Operation
 from ..declarations.static import bound_to_dict, unsupported_error
 from ..declarations.types import dict_type
 from ..errors import suggest_name
-from ..iteration_order.orderings import is_unordered
 from ..rewriting.generators import rename_variables
 from ..scope import LocalScope, WideningNeeded
 from . import dicts
@@ -129,14 +128,13 @@ def _members_of_all(sets: ast.Starred, lacking: ast.expr | None) -> ast.expr:
 
 
 def _as_quantifier(scope: LocalScope, node: ast.Call, owner: ir.Expr, test: ast.cmpop) -> ir.Expr | None:
-    """Translate a method that stops at the deciding item to `all`, if an arbitrary order could hide a failure."""
+    """Translate a method that stops at the deciding item to `all`, if a later item could fail."""
     given, functions = _argument(scope, node), scope.compiler.functions
     if not (isinstance(given, ast.GeneratorExp) and isinstance(node.func, ast.Attribute)):
         return None
     items = lower_generator(scope, given)
-    is_ordered = not any(isinstance(part, ir.Generator) and is_unordered(part.iterable) for part in ir.walk(items))
     is_nested = isinstance(given.generators[0].iter, ast.GeneratorExp)  # its items are computed one by one too
-    if is_ordered or not may_fail(with_callees(functions, *([items] if is_nested else deferred_parts(items)))):
+    if not may_fail(with_callees(functions, *([items] if is_nested else deferred_parts(items)))):
         return None
     if scope.has_effects(owner):
         raise unsupported_error(scope, node, "a generator before an operand with a side effect")

@@ -23,6 +23,7 @@ from ..checks.identities import may_have_wrong_cluster
 from ..expressions.evaluation import free_variables, may_fail
 from .loops import assigned_locals, find_exits, pattern_names
 from .partial_maps import may_lack_keys
+from .ranges import is_in_range
 from .updates import extreme_arguments, is_same, strip
 
 Facts = tuple[tuple[ir.Expr, bool], ...]
@@ -134,7 +135,7 @@ class _SkipAnalysis:
         return failures
 
     def _loop(self, loop: ir.For, facts: Facts, fatal: Fatal) -> list[ir.Node]:
-        facts = (*facts, *_membership(loop))
+        facts = (*facts, *self._unchanged(_membership(loop), *loop.body))
         failures = self._block(loop.body, facts, fatal)
         if not failures:
             return failures
@@ -224,6 +225,9 @@ class _SkipAnalysis:
                 return not _has_lower_limit(index, length, facts, partial(self._signs.is_natural, function))
             case ir.MapItem(value=whole, key=key) if _is_tested(key, whole, facts):
                 return False
+            case ir.MapItem(value=ir.Expr(type=ir.MapT() as table), key=key) if not isinstance(table, ir.DictT):
+                if not is_in_range(self._program, function.name, key, self._signs.list_changed(function)):
+                    return True
         return isinstance(expr, ir.Nth) or may_have_wrong_cluster(self._program, function, expr)
 
     def _comprehension(
@@ -424,13 +428,24 @@ def _has_lower_limit(index: ir.Expr, length: ir.Expr, facts: Facts, is_natural: 
     term, offset = _linear(index)
     if term is None or is_same(term, length):
         return True
+
+    def is_at_least(value: ir.Expr | None, least: int) -> bool:
+        if value is None:
+            return least <= 0
+        if least > 1 or not is_natural(value):
+            return False
+        return least <= 0 or any(_shows_nonzero(test, outcome, value) for test, outcome in facts)
+
     for low, high, gap in (inequality for test, outcome in facts for inequality in _inequalities(test, outcome)):
         (lower, below), (upper, above) = _linear(low), _linear(high)
-        if lower is None and is_same(upper, term) and below + gap - above + offset >= 0:
+        slack = below + gap - above + offset
+        if is_same(upper, term) and is_at_least(lower, -slack):
             return True
-    if not is_natural(term):
-        return False
-    return offset >= 0 or (offset == -1 and any(_shows_nonzero(test, outcome, term) for test, outcome in facts))
+        match term:
+            case ir.Arithmetic(op=ir.ArithmeticOp.SUBTRACT, left=left, right=right) if slack >= 0:
+                if is_same((left, right), (upper, lower)):
+                    return True
+    return is_at_least(term, -offset)
 
 
 def _inequalities(test: ir.Expr, outcome: bool) -> Iterator[tuple[ir.Expr, ir.Expr, int]]:

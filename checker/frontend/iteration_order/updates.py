@@ -26,6 +26,9 @@ COMMUTATIVE = (
     *(ir.ArithmeticOp.ADD, ir.ArithmeticOp.MULTIPLY),
 )
 
+_NAMED_BY_TYPE = (ir.Sent, ir.UnderWay, ir.Members, ir.Domain, ir.MakeRecord, ir.Nth)
+"""The expressions that differ in nothing but their types, as `self.sent(Ask)` and `self.sent(Vote)` do."""
+
 
 class _Update(NamedTuple):
     """An assignment, seen as one that gives a cell a value. `rebuild` returns it with another value."""
@@ -308,5 +311,6 @@ def shape(value: object) -> object:
     if isinstance(value, ir.Node):
         if isinstance(value, ir.Expr):
             value = strip(value)
-        return type(value), *(shape(part) for name, part in vars(value).items() if name not in ("place", "type"))
+        ignored = ("place",) if isinstance(value, _NAMED_BY_TYPE) else ("place", "type")
+        return type(value), *(shape(part) for name, part in vars(value).items() if name not in ignored)
     return tuple(map(shape, value)) if type(value) is tuple else value
