@@ -42,7 +42,7 @@ def list_faults(trace):
     return [step["arguments"]["fault"] for step in trace["steps"] if step["action"] == "disturb"]
 
 
-@thin("ReadsOnce*")
+@thin("TrustsRefusal*")
 @pytest.mark.parametrize(
     ("name", "faults", "violated"),
     [

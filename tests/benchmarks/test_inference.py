@@ -28,6 +28,7 @@ def test_the_census_counts_each_kind_with_and_without_lists(monkeypatch, capsys)
     ]
 
 
+@pytest.mark.slow
 def test_a_proof_by_hand_lifts_every_bound(monkeypatch, capsys):
     name, result, unbounded, lemmas, lines, _ = run(monkeypatch, capsys, "--by-hand", "early_checkpoint")[-1]
     assert (name, result, unbounded, lemmas) == ("`early_checkpoint`", "proved", "ticks, entries", "11")

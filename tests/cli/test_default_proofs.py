@@ -16,6 +16,7 @@ from quorate.models.two_phase_commit import TwoPhaseCommit
 
 from ..pipeline import proof_models
 from ..support.command_line import Quorate, mentions
+from ..tiers import thin
 
 FAST = ("--jobs", "1", "--no-infer", "--time-limit", "10m")
 
@@ -49,6 +50,7 @@ def test_a_counterexample_to_induction_exits_with_3(quorate: Quorate, named: tup
     assert (result.exit_code, result.stdout[:10]) == (3, "NOT PROVED")
 
 
+@thin("quiet0")
 @pytest.mark.parametrize("quiet", [(), ("--quiet",)])
 def test_remaining_bounds_and_disabled_faults_are_printed(quorate: Quorate, quiet: tuple[str, ...]) -> None:
     result = quorate("prove", "fencing.py:Declared", "-p", "crashes=0", *FAST, *quiet)

@@ -195,7 +195,7 @@ REDS = {
 }
 
 
-@thin("stale trace*", "lost trace", "import", "strict warning", "inconclusive", "renamed check", sample=3)
+@thin("stale trace", "lost trace", "import", "strict warning", "inconclusive", "renamed check")
 @pytest.mark.parametrize("name", REDS)
 def test_the_command_of_a_red_row_runs_as_pasted(quorate, root, monkeypatch, name):
     red = REDS[name]

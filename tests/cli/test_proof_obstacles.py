@@ -16,6 +16,7 @@ from quorate.models.two_phase_commit import TwoPhaseCommit
 from ..budgets import wait_until
 from ..compare.pairs import edited
 from ..manual import FILES
+from ..tiers import thin
 
 AUDIT = """\
 from typing import Annotated
@@ -133,6 +134,7 @@ def test_the_bound_stays_if_the_proof_needs_the_code(prove):
     assert "warning: bound kept on most; without it, cannot compute with a count" in done.stdout
 
 
+@pytest.mark.slow
 def test_a_bound_that_must_stay_is_told_with_its_line_and_another_spelling(prove, monkeypatch):
     limits = []
     monkeypatch.setattr(repairs, "infer_lemmas", lambda *arguments, limit, **options: limits.append(limit))
@@ -162,12 +164,14 @@ def test_a_refusal_shows_the_first_obstacle_and_does_not_advise_what_was_tried(p
     assert "--unbounded" not in done.stderr
 
 
+@pytest.mark.slow
 def test_a_model_that_is_too_large_with_its_bound_is_proved_without_the_code(prove):
     done = prove(edited(LARGE, "self.received <= self.made", "self.shipped <= self.made"), "--format", "json")
     assert (done.exit_code, report(done)["unbounded"]) == (0, ["most"])
     assert report(done)["warnings"] == ["it is not shown that the omitted code cannot fail"]
 
 
+@pytest.mark.slow
 def test_the_history_of_clients_brings_its_lemma_to_the_properties_that_read_it(prove):
     done = prove(STORE, "--no-infer", "--format", "json")
     assert (done.exit_code, set(report(done)["lemmas"])) == (0, {"nothing_is_written", RECORDER_LEMMA})
@@ -222,6 +226,7 @@ def end_time_in(monkeypatch):
     return arrange
 
 
+@thin("solving")
 @pytest.mark.parametrize(
     ("owner", "name", "stage"),
     [
@@ -248,6 +253,7 @@ def test_a_configured_proof_has_a_time_too(quorate, end_time_in):
     assert (done.exit_code, "the time limit of 3600 s" in done.stdout) == (3, True)
 
 
+@pytest.mark.slow
 def test_a_counterexample_has_the_least_bounds_if_the_given_ones_are_too_large(prove):
     done = prove(edited(LARGE, MARKING, "self.notes = []"), "--no-infer", "--format", "json")
     assert (done.exit_code, report(done)["verdict"]) == (3, "not inductive")

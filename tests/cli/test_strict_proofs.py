@@ -14,6 +14,7 @@ from quorate.checker.reporting.formats import REPORTS
 from quorate.models.language import ModelError
 
 from ..codegen.lower.harness import load
+from ..tiers import thin
 
 MODEL = """\
 from typing import Annotated
@@ -92,6 +93,7 @@ def configure(*lines):
     Path("quorate.toml").write_text("\n".join(table))
 
 
+@thin("options1-*", "options3-*")
 @pytest.mark.parametrize(
     ("options", "status"),
     [
@@ -187,6 +189,7 @@ def test_property_is_another_name_for_invariant(quorate):
     assert (result.exit_code, json.loads(result.stdout)["invariants"]) == (0, ["is_safe", "sees_taken"])
 
 
+@thin("keys1-*", "keys2-*")
 @pytest.mark.parametrize(
     ("keys", "options", "status"),
     [

@@ -92,7 +92,7 @@ WATCHED = [
 ]
 
 
-@thin(sample=10)
+@thin(sample=5)
 @pytest.mark.parametrize(("watched", "escape"), list(product(WATCHED, ESCAPES)))
 def test_an_effect_must_not_leave_the_test_of_its_monitor(tmp_path, watched, escape):
     kind, effect = watched

@@ -97,7 +97,7 @@ PEEK = (
 )
 
 
-@thin(sample=6)
+@thin(sample=3)
 @pytest.mark.parametrize(
     ("changes", "expected"),
     [

@@ -73,7 +73,7 @@ HIDINGS = {
 }
 
 
-@thin(sample=8)
+@thin(sample=4)
 @pytest.mark.parametrize(("protocol", "kind", "hiding"), list(product(PROTOCOLS, MONITORS, HIDINGS)))
 def test_an_edit_that_would_hide_a_slip_is_red_with_or_without_it(tmp_path, protocol, kind, hiding):
     step, monitor = PROTOCOLS[protocol], MONITORS[kind](CLAIM)

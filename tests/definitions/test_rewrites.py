@@ -38,7 +38,7 @@ def review_rewrites(folder, source, rewrites):
     return {description: weakenings(base, model) for description, model in candidates.items() if model}
 
 
-@thin("*-9")
+@thin("printer-9", "cache-9")
 @pytest.mark.parametrize("stride", [9, 1])
 @pytest.mark.parametrize("name", SOURCES)
 def test_rewrites_that_keep_the_meaning_are_green(tmp_path, name, stride):
@@ -83,8 +83,8 @@ def test_a_rewrite_hides_no_slip(tmp_path, name, stride):
     assert green == []
 
 
-@thin("6")
-@pytest.mark.parametrize("stride", [6, 1])
+@thin("18")
+@pytest.mark.parametrize("stride", [18, 1])
 def test_each_proved_implication_holds_by_brute_force(tmp_path, stride):
     (base,) = models(tmp_path, PRINTER)
     proofs = 0

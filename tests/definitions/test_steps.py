@@ -132,6 +132,7 @@ def test_a_reset_connection_counts(tmp_path):
     assert changed_steps(*pair) == ["changed the step nodes.on_ping"]
 
 
+@thin(sample=3)
 @pytest.mark.parametrize(
     ("changes", "expected"),
     [

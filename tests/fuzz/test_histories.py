@@ -6,6 +6,7 @@ from contextlib import chdir
 
 import pytest
 
+from ..tiers import thin
 from .histories.running import Outcome, run_history
 
 
@@ -17,6 +18,7 @@ def local_run(monkeypatch):
 
 
 # Each has a rewrite of the very step that holds the fix.
+@thin("40", "43")
 @pytest.mark.parametrize("seed", [9, 40, 43, 86])
 def test_a_trace_follows_a_history(seed, tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path)

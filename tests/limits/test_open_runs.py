@@ -11,6 +11,7 @@ from quorate.checker import check, check_for, prove, simulate
 from quorate.testing import assert_holds
 
 from ..support.limits import add, edit, names_of, open_names_of
+from ..tiers import thin
 
 BUDGET = """
 Amount = Annotated[int, Range(0, "budget")]
@@ -81,6 +82,7 @@ def test_a_declaration_settles_it_either_way(command, declaration, status, quora
     assert (result.exit_code, "total becomes 2" in result.output) == (status, declaration is AS_LIMIT)
 
 
+@thin("*-exactly", "undeclared-limit:*-prove", "undeclared-limit:*-check")
 @pytest.mark.parametrize("command", COMMANDS)
 @pytest.mark.parametrize(
     ("name", "status"), [(NAME, 0), ("undeclared-limit", 0), ("undeclared-limit:total", 3), ("skipped-bounds", 3)]
@@ -218,6 +220,7 @@ CAPACITIES = {
 }
 
 
+@thin("check-*", "prove-a test for the key")
 @pytest.mark.parametrize("spelling", CAPACITIES)
 @pytest.mark.parametrize("run", [check, prove], ids=lambda run: run.__name__)
 def test_it_is_one_if_the_model_takes_its_keys_for_a_capacity(spelling, run, build):

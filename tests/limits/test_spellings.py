@@ -7,6 +7,7 @@ from quorate.checker.frontend import compile_model
 from quorate.checker.parameters import ParameterKind, describe_parameters
 
 from ..support.limits import names_of
+from ..tiers import thin
 
 SHELF = """
 Place = Annotated[int, Range(1, "places")]
@@ -141,6 +142,7 @@ INSPECTION = "self.is_late = self.busy > self.couriers"
 LIFTED = "class Model", '@default_proof("is_on_time", unbounded=["history", "couriers"])\nclass Model'
 
 
+@thin("*-assertion")
 @pytest.mark.parametrize(
     ("statement", "kind"),
     [("assert self.busy <= self.couriers", "assertion"), ("share = 6 // (self.couriers + 1 - self.busy)", "error")],

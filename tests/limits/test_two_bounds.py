@@ -5,6 +5,7 @@ import pytest
 from quorate.checker import check, prove, replay
 
 from ..support.limits import CAR_PARK, CORRECT, add, names_of
+from ..tiers import thin
 
 LOGS = [
     add("lines: int = 2", 'logged: Annotated[int, Range(0, "lines")] = shared(0)'),
@@ -23,6 +24,7 @@ def exactly(protocol):
     return check(protocol, exactly=True, engine="reference")
 
 
+@thin("*-exactly", "order1-prove")
 @pytest.mark.parametrize("run", [exactly, prove])
 @pytest.mark.parametrize("order", [[LOGS_AFTER], [LOGS_BEFORE, *DECLARED_FIRST]])
 def test_an_observed_bound_hides_no_step_beyond_an_enforced_one(build, run, order):

@@ -39,7 +39,7 @@ def test_each_property_explains_its_violation(name):
     assert not any("@explanation" in sentence for sentence in sentences)
 
 
-@thin(sample=40)
+@thin(sample=15)
 @pytest.mark.parametrize("name", [name for name in BUGS if name in MUTANTS])
 def test_the_same_steps_do_not_break_the_original(name):
     mutant = MUTANTS[name]

@@ -19,7 +19,7 @@ def subclass_of(model):
     return Empty
 
 
-@thin("multi_paxos", "viewstamped", "raft.lease", "zab", sample=2)
+@thin("multi_paxos", "viewstamped", "raft.lease")
 @pytest.mark.parametrize("model", MODELS.values(), ids=MODELS)
 def test_an_empty_subclass_has_the_same_states(model):
 

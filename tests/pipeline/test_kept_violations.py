@@ -228,7 +228,7 @@ def inject_in_turn(monkeypatch, kind, cause, positions):
     assert fired
 
 
-@thin("invariant-*", "stuck-limit", "default-interrupt", "real code-limit", "rule-error", "proof-interrupt", sample=2)
+@thin("invariant-*", "stuck-limit", "default-interrupt", "real code-limit", "rule-error", "proof-interrupt")
 @pytest.mark.parametrize("cause", CAUSES)
 @pytest.mark.parametrize("kind", CHECKS)
 @pytest.mark.usefixtures("reporting_internal_errors", "given_bounds", "unchanging")

@@ -31,6 +31,8 @@ from quorate.models.language import (
 )
 from quorate.models.language.diagnostics import Code
 
+from ..tiers import thin
+
 Term = Annotated[int, Range(0, "terms")]
 
 
@@ -92,6 +94,7 @@ class Lowers(Journal):
         return [min(entry, term) for entry in self.log]
 
 
+@thin(sample=2)
 @pytest.mark.parametrize("model", [Journal, CutsAtTheFirst, CutsInALoop, CutsAfterTheLast, Lowers])
 def test_each_spelling_is_proved_for_a_log_of_any_length(model):
     proof = prove(model(), jobs=1, infer=False)
@@ -153,6 +156,7 @@ class SizesAsPremise(Sizes):
         return len(self.log) >= 0
 
 
+@thin("SizesOfSteps-*")
 @pytest.mark.parametrize(
     ("model", "options"),
     [
@@ -201,6 +205,7 @@ class AlsoSorts(Reports):
         self.view = sorted(self.log)
 
 
+@thin("AlsoSorts-*")
 @pytest.mark.parametrize(("model", "omitted"), [(Reports, 1), (AlsoSorts, 2)])
 def test_code_that_may_fail_is_still_omitted(model, omitted):
     proof = prove(model(), jobs=1, infer=False)

@@ -321,7 +321,7 @@ def test_the_bound_of_a_ghost_field_does_not_hide_a_violation() -> None:
     assert proof(Climbs(leases=3, marks=1)).outcome is ProofOutcome.VIOLATED
 
 
-@thin(sample=2)
+@thin("Fencing-options0-*", "Fencing-options1-*")
 @pytest.mark.parametrize(
     ("model", "options", "expected"),
     [

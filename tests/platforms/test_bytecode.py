@@ -102,9 +102,8 @@ def test_an_installed_dependency_may_have_other_bytecode_unless_it_was_edited(mo
 
 def test_a_model_that_pytest_rewrote_is_verified(model):
     test = Path("test_relay.py")
-    body = (
-        "from quorate.checker import check\ndef test_it():\n    assert not check(Relay(), engine='reference').violation"
-    )
+    assertion = "assert not check(Relay(), engine='reference', exactly=True).violation"
+    body = f"from quorate.checker import check\ndef test_it():\n    {assertion}"
     test.write_text(model.read_text().replace("LIMIT = 2", "LIMIT = 1") + body)
 
     def run():

@@ -23,6 +23,7 @@ from quorate.models.language import ModelError
 
 from ..codegen.lower.harness import load
 from ..support.commands import quorate
+from ..tiers import thin
 
 SOURCE = """\
 from __future__ import annotations
@@ -96,6 +97,7 @@ def warning_names(result):
     return {warning.name for warning in result.warnings}
 
 
+@thin("2-5", "3-4")
 @pytest.mark.usefixtures("only_required")
 @pytest.mark.parametrize(("size", "stalled"), [(2, 3), (2, 4), (2, 5), (3, 4), (3, 5), (5, 6)])
 def test_a_stall_of_a_larger_cluster_is_found_without_any_budget(size, stalled, tmp_path):
@@ -156,6 +158,7 @@ def test_a_time_limit_that_ends_the_required_runs_is_no_pass(tmp_path, monkeypat
     assert (report["verdict"], report["stop_reason"]) == ("inconclusive", "time")
 
 
+@thin("", "--exactly --recovery")
 @pytest.mark.usefixtures("only_required")
 @pytest.mark.parametrize("options", ["", "-p nodes=2", "--exactly --recovery", "--property is_shared", "--time 0.001"])
 def test_a_model_with_only_goals_warns_of_an_untaken_step(options, tmp_path):

@@ -150,6 +150,7 @@ def test_candidate_that_changes_a_goal_gets_a_warning_and_is_a_reported_change()
     }
 
 
+@pytest.mark.slow
 def test_short_time_budget_covers_what_the_default_check_does():
     timed, default = (check_for(Mirroring(), seconds, properties=["catches_up"]) for seconds in (0.001, None))
     assert (timed.verdict, own_warnings(timed)) == ("holds", [])

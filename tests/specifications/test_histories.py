@@ -138,7 +138,7 @@ def test_a_verdict_is_in_the_words_of_the_object(model, options, status, text):
     assert "\N{MIDDLE DOT}" not in output
 
 
-@thin(sample=3)
+@thin("refuses*-register")
 @KINDS
 @pytest.mark.parametrize(
     ("edits", "verdict"),

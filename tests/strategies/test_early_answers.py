@@ -45,6 +45,7 @@ from quorate.models.language import (
 
 from ..support.commands import quorate
 from ..support.grid import Grid
+from ..tiers import thin
 from . import deliveries
 from .deliveries import Backlog, Counted, Delivery, NeverThird, Sorted
 from .plans import intercept, keep_only
@@ -104,6 +105,7 @@ def test_a_short_turn_with_bounded_retransmissions_hides_no_violation(monkeypatc
     assert (check_fixed(Backlog()).verdict, check_for(Backlog()).verdict) == ("violated", "violated")
 
 
+@thin("Backlog")
 @pytest.mark.usefixtures("only_declared")
 @pytest.mark.parametrize("model", ["Backlog", "BacklogInBag"])
 def test_the_rerun_command_allows_the_retransmissions_of_the_trace(model):

@@ -30,6 +30,7 @@ from quorate.models.zab import Zab
 
 from ..support.grid import Grid
 from ..support.published import CatchesUpByLength, CountsOldVotes, EtcdRaft, WalReconfig
+from ..tiers import thin
 from .plans import bounds_of, ended, keep_only, plan, query_of, runs_of
 
 
@@ -229,6 +230,7 @@ def only_short_lean_searches(monkeypatch, no_walks):
     monkeypatch.setattr(LeanRuns, "is_needed", lambda *_: True)
 
 
+@thin("RaisesWithOneMirror")
 @pytest.mark.usefixtures("only_short_lean_searches")
 @pytest.mark.parametrize("model", [Mirrored, RaisesWithOneMirror])
 def test_a_group_that_a_model_needs_is_shrunk_in_no_further_row(model):

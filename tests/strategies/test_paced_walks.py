@@ -79,6 +79,7 @@ def test_they_find_a_bug_beyond_the_declared_bounds(monkeypatch):
     monkeypatch.setattr(driver.AutomaticCheck, "_walks", nothing)
     monkeypatch.setattr(driver, "search_higher_bounds", nothing)
     monkeypatch.setattr(driver.LongWalks, "pursue", nothing)
+    monkeypatch.setattr(driver.LeanRuns, "_plan_walks", lambda *_: ())
     for module in (initial, extended_budget):
         monkeypatch.setattr(module, "INITIAL_SECONDS", 0.03)
     monkeypatch.setattr(extended_budget, "EXTENDED_SECONDS", 0.6)

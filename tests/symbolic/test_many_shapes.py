@@ -40,6 +40,7 @@ class Reports(Protocol):
         return all(len(report.voters) == 0 for report in self.seen)
 
 
+@pytest.mark.slow
 def test_a_few_shapes_are_encoded():
     assert prove(Reports(), unbounded=["rounds"], infer=False)
 

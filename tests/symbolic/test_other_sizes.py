@@ -12,6 +12,7 @@ from quorate.checker.reporting.proof_text import ProofReport, format_proof_count
 
 from ..manual import blocks
 from ..support.expression_models import load
+from ..tiers import thin
 
 SOURCE = """
 from __future__ import annotations
@@ -83,6 +84,7 @@ def test_only_node_is_a_majority_by_itself(tmp_path):
     assert "with nodes=1" in reason(found)
 
 
+@thin("1--4")
 @pytest.mark.parametrize(("size", "fits", "expected"), [(3, "", 4), (1, "", 4), (3, "len(self.nodes) % 2 == 1", 5)])
 def test_counterexample_to_induction_names_its_size(size, fits, expected, tmp_path):
     """The claim is true, since no node leads, but it is inductive only in a small cluster."""
@@ -129,6 +131,7 @@ def test_inference_samples_the_first_larger_size_that_fits(size, fits, lifted, e
     assert instances_to_sample(protocol, [], lifted) == [protocol]
 
 
+@thin("*<= 3*")
 @pytest.mark.parametrize(
     ("fits", "ending"),
     [

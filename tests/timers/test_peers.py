@@ -8,6 +8,7 @@ import pytest
 from ..compare.pairs import edited
 from ..manual import FILES, run
 from ..support.commands import quorate
+from ..tiers import thin
 
 SESSIONS = FILES["sessions.py"]
 START = "self.sessions[sender] = Timer(10)"
@@ -35,6 +36,7 @@ def test_a_counterexample_has_times_and_replays():
     assert run("export", "bug.json", "--model", "own.py", "--format", "svg", "--output", "bug.svg")[0] == 0
 
 
+@thin("reference-self.sessions |=*", "reference-for *")
 @pytest.mark.parametrize(
     "start",
     [

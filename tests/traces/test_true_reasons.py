@@ -30,7 +30,7 @@ def counterexample(model, **options):
     return check(model(), exactly=True, engine="reference", **options).violation.trace
 
 
-@thin(sample=10)
+@thin(sample=5)
 @pytest.mark.parametrize("name", BUGS)
 def test_the_conditions_of_a_known_bug_are_true(name):
     trace = stored_trace(name)

@@ -10,6 +10,7 @@ from quorate.checker import check
 from quorate.checker.semantics.domains import IntDomain
 from quorate.checker.semantics.random_values import draw_value
 
+from ...tiers import thin
 from .harness import HEAD, load
 
 RANGES = {
@@ -103,6 +104,7 @@ PLACES = {
 }
 
 
+@thin("*-signed 64 bits-*", sample=6)
 @pytest.mark.parametrize("place", PLACES)
 @pytest.mark.parametrize("range_", RANGES)
 @pytest.mark.parametrize(("last", "verdict"), [(96, "holds"), (97, "violated")])

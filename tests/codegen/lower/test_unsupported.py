@@ -99,12 +99,16 @@ PREDICATES = {
 }
 
 
+def search(protocol):
+    return check(protocol, exactly=True)
+
+
 def walk(protocol):
     return simulate(protocol, walks=5)
 
 
 @pytest.mark.parametrize(
-    ("kind", "run"), [*((kind, check) for kind in PREDICATES), ("invariant", walk), ("constraint", walk)]
+    ("kind", "run"), [*((kind, search) for kind in PREDICATES), ("invariant", walk), ("constraint", walk)]
 )
 def test_fallback_warning_names_the_overflowing_predicate(
     kind: str, run: Callable[[Protocol], Result], tmp_path: Path

@@ -14,6 +14,7 @@ from ...reduction.features import featured
 from ...reduction.searching import control_states, problem_of, run_search
 from ...reduction.tables import tables
 from ...support.covering import Archive, Outside, explorer_of
+from ...tiers import thin
 from .links import interpreted_model, mutated_kernels
 
 FAMILIES = {"plain": lambda seed, folder: tables(seed).protocol(folder), "featured": featured}
@@ -66,6 +67,7 @@ def compare_generated(family, seeds, folder):
     return compared
 
 
+@thin("featured")
 @pytest.mark.parametrize("family", FAMILIES)
 def test_generated_protocols(family, tmp_path):
     assert compare_generated(family, range(8), tmp_path) >= 3

@@ -53,7 +53,7 @@ def test_a_slip_is_red_wherever_its_guard_is(name, tmp_path):
     assert set(run_modes(seed, [mode], tmp_path, generate_handover)) == {f"{mode}: {outcome}"}
 
 
-@thin("majority*", "*size", "between*")
+@thin("majority", "*size", "between*")
 @pytest.mark.parametrize("name", SIZES)
 def test_a_failure_at_another_size_is_red_unless_that_is_excluded(name, tmp_path):
     mode, outcome, choices = SIZES[name]

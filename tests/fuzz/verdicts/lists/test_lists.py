@@ -158,6 +158,7 @@ TRAPS = {
 }
 
 
+@thin("overlook_*")
 @pytest.mark.parametrize("plant", TRAPS, ids=lambda plant: plant.__name__)
 def test_the_fuzzer_notices_a_planted_fault(tmp_path, monkeypatch, plant):
     source = with_step(TRAPS[plant])

@@ -61,9 +61,9 @@ def test_the_solver_proves_no_broken_model(tmp_path, start):
 
 
 @thin("0")
-@pytest.mark.parametrize("start", range(0, 60, 6))
+@pytest.mark.parametrize("start", range(0, 60, 2))
 def test_a_whole_proof_agrees_with_the_oracle(tmp_path, start):
-    for source in map(generate, range(start, start + 6)):
+    for source in map(generate, range(start, start + 2)):
         model = load(tmp_path, source).Model
         proof = prove(model(), jobs=1, infer=False)
         assert bool(proof.violation) == is_broken(model), source

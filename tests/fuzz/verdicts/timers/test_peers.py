@@ -42,7 +42,7 @@ def load_pair(seed, folder):
 
 
 @thin("few")
-@pytest.mark.parametrize("seeds", [range(3), range(3, 30)], ids=["few", "many"])
+@pytest.mark.parametrize("seeds", [range(1), range(1, 30)], ids=["few", "many"])
 def test_the_situations_are_those_of_the_twin(seeds, tmp_path):
     for seed in seeds:
         with_map, twin = load_pair(seed, tmp_path)
@@ -86,6 +86,7 @@ def test_no_broken_model_is_proved(tmp_path):
         assert not prove(model, jobs=1, infer=False), seed
 
 
+@pytest.mark.slow
 def test_the_twin_shows_a_missed_restart(monkeypatch, request, tmp_path):
     write = source._Writer._entries
 
