@@ -83,8 +83,8 @@ def test_a_rewrite_hides_no_slip(tmp_path, name, stride):
     assert green == []
 
 
-@thin("18")
-@pytest.mark.parametrize("stride", [18, 1])
+@thin("6")
+@pytest.mark.parametrize("stride", [6, 1])
 def test_each_proved_implication_holds_by_brute_force(tmp_path, stride):
     (base,) = models(tmp_path, PRINTER)
     proofs = 0

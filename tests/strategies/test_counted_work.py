@@ -85,6 +85,7 @@ def test_only_the_spent_allowance_ends():
     assert outer.is_spent
 
 
+@pytest.mark.usefixtures("given_bounds")
 def test_the_optional_search_ends_at_a_count(monkeypatch):
     monkeypatch.setattr(plan, "OPTIONAL_WORK", 0.0)
     with pytest.warns(Warning, match="unbounded network did not finish"):

@@ -52,12 +52,12 @@ def judge(sources, folder):
     return counts
 
 
-@thin("0")
-@pytest.mark.parametrize("start", range(0, 600, 60))
-def test_the_solver_proves_no_broken_model(tmp_path, start):
-    counts = judge(map(generate, range(start, start + 60)), tmp_path)
-    assert counts[True, False] >= 3
-    assert counts[False, True] >= 10
+@thin("0-20")
+@pytest.mark.parametrize(("start", "number"), [(0, 20), *((start, 60) for start in range(0, 600, 60))])
+def test_the_solver_proves_no_broken_model(tmp_path, start, number):
+    counts = judge(map(generate, range(start, start + number)), tmp_path)
+    assert counts[True, False] >= number / 20
+    assert counts[False, True] >= number / 6
 
 
 @thin("0")
