@@ -7,6 +7,7 @@ from typing import NamedTuple
 
 from ...models.language.memo import once_per_check
 from .. import ir
+from ..frontend.checks.identities import may_have_wrong_cluster
 from ..frontend.iteration_order.skipping import find_failures
 from ..ir.callgraph import reachable_functions
 from ..ir.features import functions_with
@@ -95,4 +96,4 @@ class _FailureAnalysis(_NetworkAnalysis):
     def _may_fail(self, function: ir.Function, node: ir.Node) -> bool:
         if function.name not in self._failures:
             self._failures[function.name] = set(map(id, find_failures(self.program, function, self.signs)))
-        return id(node) in self._failures[function.name]
+        return id(node) in self._failures[function.name] or may_have_wrong_cluster(self.program, function, node)

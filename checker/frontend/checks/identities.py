@@ -45,7 +45,7 @@ def possible_names(program: ir.Program, function: ir.Function, value: ir.Expr) -
     return names
 
 
-def may_have_wrong_cluster(program: ir.Program, function: ir.Function, operation: ir.Expr) -> bool:
+def may_have_wrong_cluster(program: ir.Program, function: ir.Function, operation: ir.Node) -> bool:
     """Return whether a lookup or a test for a majority may fail because of the cluster that an identity belongs to."""
     if len(program.clusters) < 2:
         return False

@@ -58,10 +58,10 @@ def find_skips(program: ir.Program) -> list[Skip]:
 def find_failures(program: ir.Program, function: ir.Function, signs: Signs | None = None) -> list[ir.Node]:
     """Return the operations of a function that may fail, and one for each call that may.
 
-    With `signs`, also return those that are too unlikely to fail for a warning, such as a negative index, a lookup in
-    a local map, or an identity of another cluster.
+    With `signs`, also return those that are too unlikely to fail for a warning, such as a negative index or
+    a lookup in a local map. An identity of another cluster is left to the caller, which may know the senders.
     """
-    return _SkipAnalysis(program, signs).failures(function)
+    return _SkipAnalysis(program, signs, trusts_clusters=True).failures(function)
 
 
 def fails_for_one_variable(program: ir.Program, function: str, test: ir.Expr, one: str, other: str) -> bool:
@@ -72,7 +72,10 @@ def fails_for_one_variable(program: ir.Program, function: str, test: ir.Expr, on
 class _SkipAnalysis:
     """A traversal whose methods return the operations that may fail."""
 
-    def __init__(self, program: ir.Program, signs: Signs | ProgramSigns | None) -> None:
+    def __init__(
+        self, program: ir.Program, signs: Signs | ProgramSigns | None, *, trusts_clusters: bool = False
+    ) -> None:
+        self._trusts_clusters = trusts_clusters
         self._signs = signs
         self.found: list[Skip] = []
         self._program = program
@@ -228,7 +231,9 @@ class _SkipAnalysis:
             case ir.MapItem(value=ir.Expr(type=ir.MapT() as table), key=key) if not isinstance(table, ir.DictT):
                 if not is_in_range(self._program, function.name, key, self._signs.list_changed(function)):
                     return True
-        return isinstance(expr, ir.Nth) or may_have_wrong_cluster(self._program, function, expr)
+            case ir.Nth():
+                return True
+        return not self._trusts_clusters and may_have_wrong_cluster(self._program, function, expr)
 
     def _comprehension(
         self, expr: ir.Expr, clauses: Sequence[ir.Generator], facts: Facts, fatal: Fatal
