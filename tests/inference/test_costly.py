@@ -81,7 +81,7 @@ def test_a_bug_is_found():
 def test_a_bug_that_only_the_default_check_reaches_is_found(monkeypatch):
     violation = prove(PrimesUnarmed()).violation
     monkeypatch.setattr(ViolationSearch, "_surveys", (None, True))
-    monkeypatch.setattr(ViolationSearch, "above", lambda *_: RaisedSearch(None, (), ()))
+    monkeypatch.setattr(ViolationSearch, "above", lambda *_, **__: RaisedSearch(None, (), ()))
     assert prove(PrimesUnarmed()).outcome is ProofOutcome.NOT_PROVED
     monkeypatch.setattr(ViolationSearch, "as_default_check", lambda _: violation)
     assert prove(PrimesUnarmed()).outcome is ProofOutcome.VIOLATED
