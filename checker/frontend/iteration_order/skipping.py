@@ -10,7 +10,7 @@ way to it shows otherwise.
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Iterator, Sequence
 from functools import partial
 from typing import NamedTuple
 
@@ -21,13 +21,11 @@ from ...ir.monotonicity import evaluates_all, is_always_true
 from ...ir.signs import ProgramSigns, Signs
 from ..checks.identities import may_have_wrong_cluster
 from ..expressions.evaluation import free_variables, may_fail
+from .facts import Facts, drop_dependent, find_implied, find_membership
 from .loops import assigned_locals, find_exits, pattern_names
 from .partial_maps import may_lack_keys
 from .ranges import is_in_range
-from .updates import extreme_arguments, is_same, strip
-
-Facts = tuple[tuple[ir.Expr, bool], ...]
-"""The tests on the way to a point, with their outcomes."""
+from .safe_operations import has_lower_limit, is_safe, is_tested
 
 Fatal = bool | None
 """The value of a condition that is certain to violate a property or an assertion, if there is one."""
@@ -118,7 +116,7 @@ class _SkipAnalysis:
                         decisive = False
                     failures += self._expr(test, facts, decisive)
                     for outcome, branch, rest in ((True, then, other), (False, other, then)):
-                        known = self._unchanged((*facts, *_implied(test, outcome)), test)
+                        known = self._unchanged((*facts, *find_implied(test, outcome)), test)
                         failures += self._block(branch, known, fatal)
                         if _leaves(rest):
                             later = self._unchanged(known, *branch)
@@ -131,14 +129,14 @@ class _SkipAnalysis:
                         failures.append(stmt)
                     else:
                         failures += self._expr(test, facts, fatal=None)
-                    later = self._unchanged((*facts, *_implied(test, True)), test)
+                    later = self._unchanged((*facts, *find_implied(test, True)), test)
                 case _:
                     failures += self._operands(stmt, facts, fatal if isinstance(stmt, ir.Return) else None)
             facts = later
         return failures
 
     def _loop(self, loop: ir.For, facts: Facts, fatal: Fatal) -> list[ir.Node]:
-        facts = (*facts, *self._unchanged(_membership(loop), *loop.body))
+        facts = (*facts, *self._unchanged(find_membership(loop), *loop.body))
         failures = self._block(loop.body, facts, fatal)
         if not failures:
             return failures
@@ -178,7 +176,7 @@ class _SkipAnalysis:
             return facts
         statements = [node for node in ir.walk(*nodes) if isinstance(node, ir.Stmt)]
         fields = fields_written(self._program, *nodes)
-        return _independent(facts, assigned_locals(statements) | fields, bool(fields))
+        return drop_dependent(facts, assigned_locals(statements) | fields, bool(fields))
 
     def _operands(self, node: ir.Node, facts: Facts, fatal: Fatal = None) -> list[ir.Node]:
         operands = (child for child in ir.children(node) if isinstance(child, ir.Expr))
@@ -197,19 +195,20 @@ class _SkipAnalysis:
                 decisive = op is ir.LogicOp.OR
                 for item in items:
                     failures += self._expr(item, facts, fatal if fatal == decisive or item is items[-1] else None)
-                    facts = (*facts, *_implied(item, not decisive))
+                    facts = (*facts, *find_implied(item, not decisive))
                 return failures
             case ir.Conditional(test=test, then=then, other=other):
-                failures += self._expr(then, (*facts, *_implied(test, True)), fatal)
-                return self._expr(test, facts) + failures + self._expr(other, (*facts, *_implied(test, False)), fatal)
+                failures += self._expr(then, (*facts, *find_implied(test, True)), fatal)
+                failures += self._expr(other, (*facts, *find_implied(test, False)), fatal)
+                return self._expr(test, facts) + failures
             case ir.HeardWhere(target=target, condition=condition):
-                return self._expr(condition, _independent(facts, frozenset({target.name}), False))
+                return self._expr(condition, drop_dependent(facts, frozenset({target.name}), False))
             case ir.Call(functions=functions):
                 failures += [failure for name in functions for failure in self.function(name, fatal)]
             case ir.MapItem(value=whole, key=key) if self._may_lack_keys(whole):
-                if not _is_tested(key, whole, facts):
+                if not is_tested(key, whole, facts):
                     failures.append(expr)
-            case _ if (may_fail([expr]) and not _is_safe(expr, facts)) or self._rarely_fails(expr, facts):
+            case _ if (may_fail([expr]) and not is_safe(expr, facts)) or self._rarely_fails(expr, facts):
                 failures.append(expr)
         if hasattr(expr, "generators"):
             return failures + self._comprehension(expr, expr.generators, facts, fatal)
@@ -225,8 +224,8 @@ class _SkipAnalysis:
         match expr:
             case ir.SeqItem(value=whole, index=index):
                 length = ir.Length(index.place, ir.Int(), whole)
-                return not _has_lower_limit(index, length, facts, partial(self._signs.is_natural, function))
-            case ir.MapItem(value=whole, key=key) if _is_tested(key, whole, facts):
+                return not has_lower_limit(index, length, facts, partial(self._signs.is_natural, function))
+            case ir.MapItem(value=whole, key=key) if is_tested(key, whole, facts):
                 return False
             case ir.MapItem(value=ir.Expr(type=ir.MapT() as table), key=key) if not isinstance(table, ir.DictT):
                 if not is_in_range(self._program, function.name, key, self._signs.list_changed(function)):
@@ -242,11 +241,11 @@ class _SkipAnalysis:
         starts = []  # the number of failures outside each clause, and the facts at its start
         for clause in clauses:
             failures += self._expr(clause.iterable, facts)
-            facts = (*_independent(facts, assigned_locals([clause]), False), *_membership(clause))
+            facts = (*drop_dependent(facts, assigned_locals([clause]), False), *find_membership(clause))
             starts.append((len(failures), facts))
             for test in clause.conditions:
                 failures += self._expr(test, facts)
-                facts = (*facts, *_implied(test, True))
+                facts = (*facts, *find_implied(test, True))
         if not isinstance(expr, ir.Quantified) or is_always_true(expr):
             return failures + self._operands(expr, facts)
         if fatal == (expr.quantifier is ir.Quantifier.ANY):
@@ -285,15 +284,6 @@ def _constant_parts(expr: ir.Expr, varying: frozenset[str]) -> Iterator[ir.Expr]
     )
 
 
-def _independent(facts: Facts, names: frozenset[str], drops_calls: bool) -> Facts:
-    def depends(node: ir.Node) -> bool:
-        return (isinstance(node, ir.Local | ir.ReadField) and node.name in names) or (
-            drops_calls and isinstance(node, ir.Call)
-        )
-
-    return tuple(fact for fact in facts if not any(map(depends, ir.walk(fact[0])))) if names else facts
-
-
 def _leaves(body: Sequence[ir.Stmt]) -> bool:
     return bool(body) and isinstance(body[-1], ir.Return | ir.Break | ir.Continue)
 
@@ -306,182 +296,3 @@ def _is_fatal(body: Sequence[ir.Stmt], fatal: Fatal) -> bool:
         case [ir.Assert(condition=ir.Literal(value=False))]:
             return True
     return False
-
-
-def _implied(test: ir.Expr, outcome: bool) -> Iterator[tuple[ir.Expr, bool]]:
-    match test:
-        case ir.Not(value=value):
-            yield from _implied(value, not outcome)
-        case ir.Logic(op=op, items=items) if (op is ir.LogicOp.AND) == outcome:
-            yield from (fact for item in items for fact in _implied(item, outcome))
-        case _:
-            yield test, outcome
-
-
-def _membership(loop: ir.For | ir.Generator) -> Facts:
-    """Return the facts that a loop's variable is an item of its iterable, and a key of the dicts that it comes from."""
-    place, source, target = loop.place, loop.iterable, loop.target
-    if not free_variables(source).isdisjoint(pattern_names(target)):
-        return ()
-    member = ir.Contains(place, ir.Bool(), ir.Local(place, target.type, target.name), source)
-    facts: list[tuple[ir.Expr, bool]] = [(member, True)]
-    first = target.items[0] if target.items else target
-    key = ir.Local(place, first.type, first.name)
-    for table in _key_sources(source, bool(target.items)):
-        assert isinstance(table.type, ir.MapT)
-        stored = ir.MapItem(place, table.type.value, table, key)
-        facts.append((ir.Contains(place, ir.Bool(), key, table), True))
-        if isinstance(table.type, ir.DictT):
-            facts.append((ir.Equal(place, ir.Bool(), stored, ir.Literal(place, stored.type, None)), False))
-    return tuple(facts)
-
-
-def _key_sources(source: ir.Expr, are_pairs: bool) -> Iterator[ir.Expr]:
-    """Yield the dicts that have every item of a collection, or the first of every pair, as a key."""
-    match source := strip(source):
-        case ir.SetOperation(op=ir.SetOp.INTERSECTION, left=left, right=right):
-            yield from (*_key_sources(left, are_pairs), *_key_sources(right, are_pairs))
-        case ir.SetOperation(op=ir.SetOp.DIFFERENCE, left=inner) | ir.ToSet(value=inner) | ir.ToSeq(value=inner):
-            yield from _key_sources(inner, are_pairs)
-        case ir.SetOf(body=body, generators=[clause]) | ir.SeqOf(body=body, generators=[clause]):
-            if are_pairs:
-                body = body.items[0] if isinstance(body, ir.MakeTuple) and body.items else source
-            first = clause.target.items[0] if clause.target.items else clause.target
-            if not (isinstance(body, ir.Local) and body.name == first.name):
-                return
-            if isinstance(clause.iterable, ir.MapPairs) and clause.conditions and first.name == "key$":
-                yield clause.iterable.value  # a view of a dict
-            else:
-                yield from _key_sources(clause.iterable, bool(clause.target.items))
-
-
-def _is_safe(operation: ir.Expr, facts: Facts) -> bool:
-    """Return whether an operation that is partial in general cannot fail here."""
-    match operation:
-        case ir.Unwrap(value=value):
-            return any(_shows_presence(test, outcome, value) for test, outcome in facts)
-        case ir.Arithmetic(right=divisor):
-            return any(_shows_nonzero(test, outcome, divisor) for test, outcome in facts)
-        case ir.MapItem(value=ir.Expr(type=ir.MapT(key=keys)) as whole, key=key):
-            return _is_covered(key.type, keys) or _is_tested(key, whole, facts)
-        case ir.SeqItem(value=whole, index=index):
-            return _is_index(index, ir.Length(index.place, ir.Int(), whole), facts)
-        case ir.ExtremeOf(
-            generators=[ir.Generator(iterable=ir.MakeSeq(items=[_, *_]) | ir.Processes(), conditions=[])]
-        ):
-            return True
-    return isinstance(operation, ir.ProcessAt | ir.Majority)
-
-
-def _is_tested(key: ir.Expr, table: ir.Expr, facts: Facts) -> bool:
-    tested = ir.Contains(key.place, ir.Bool(), key, table)
-    return any(outcome and is_same(test, tested) for test, outcome in facts)
-
-
-def _shows_presence(test: ir.Expr, outcome: bool, value: ir.Expr) -> bool:
-    match test:
-        case ir.Equal(left=left, right=ir.Literal(value=None)):
-            return not outcome and is_same(_without_casts(left), _without_casts(value))
-        case ir.IsInstance(value=tested):
-            return outcome and is_same(_without_casts(tested), _without_casts(value))
-    return False
-
-
-def _without_casts(node: ir.Node) -> ir.Node:
-    """Remove the narrowing to some classes of a union, which differs between a test and the code after it."""
-    if isinstance(node, ir.Recast):
-        return _without_casts(node.value)
-    return ir.map_children(node, _without_casts)
-
-
-def _shows_nonzero(test: ir.Expr, outcome: bool, value: ir.Expr) -> bool:
-    match test:
-        case ir.Equal(left=left, right=ir.Literal(value=0)) if not outcome:
-            return is_same(left, value)
-    for low, high, gap in _inequalities(test, outcome):
-        lower, below = _linear(low)
-        if lower is None and below + gap > 0 and is_same(high, value):
-            return True
-    return False
-
-
-def _is_covered(actual: ir.Type, keys: ir.Type) -> bool:
-    """Return whether a total map has a key for each value of a type. Only integers can be out of range."""
-    if isinstance(keys, ir.Int):
-        return actual == keys and keys.hi is not None
-    return all(map(_is_covered, ir.parts(actual), ir.parts(keys), strict=False))
-
-
-def _is_index(index: ir.Expr, length: ir.Expr, facts: Facts) -> bool:
-    """Return whether the facts show that an index is below a length, and that a constant is not below its negative."""
-    term, offset = _linear(index)
-    if is_same(term, length):
-        term = None  # it counts from the end, like a negative constant
-        if offset >= 0:
-            return False
-    if term is None and offset < 0:
-        offset = -offset - 1
-    for low, high, gap in (inequality for test, outcome in facts for inequality in _inequalities(test, outcome)):
-        (lower, below), (upper, above) = _linear(low), _linear(high)
-        if is_same(lower, term) and is_same(upper, length) and below + gap - above > offset:
-            return True
-    return False
-
-
-def _has_lower_limit(index: ir.Expr, length: ir.Expr, facts: Facts, is_natural: Callable[[ir.Expr], bool]) -> bool:
-    """Return whether an index that `_is_index` accepts is also known not to lie before the first item."""
-    term, offset = _linear(index)
-    if term is None or is_same(term, length):
-        return True
-
-    def is_at_least(value: ir.Expr | None, least: int) -> bool:
-        if value is None:
-            return least <= 0
-        if least > 1 or not is_natural(value):
-            return False
-        return least <= 0 or any(_shows_nonzero(test, outcome, value) for test, outcome in facts)
-
-    for low, high, gap in (inequality for test, outcome in facts for inequality in _inequalities(test, outcome)):
-        (lower, below), (upper, above) = _linear(low), _linear(high)
-        slack = below + gap - above + offset
-        if is_same(upper, term) and is_at_least(lower, -slack):
-            return True
-        match term:
-            case ir.Arithmetic(op=ir.ArithmeticOp.SUBTRACT, left=left, right=right) if slack >= 0:
-                if is_same((left, right), (upper, lower)):
-                    return True
-    return is_at_least(term, -offset)
-
-
-def _inequalities(test: ir.Expr, outcome: bool) -> Iterator[tuple[ir.Expr, ir.Expr, int]]:
-    """Yield each `low + gap <= high` that the outcome of a test implies."""
-    match test:
-        case ir.Order(op=op, left=left, right=right) if isinstance(left.type, ir.Int):
-            rises = op in (ir.OrderOp.LESS, ir.OrderOp.LESS_EQUAL)
-            is_strict = op in (ir.OrderOp.LESS, ir.OrderOp.GREATER)
-            low, high = (left, right) if rises == outcome else (right, left)
-            yield from ((low, bound, int(is_strict == outcome)) for bound in _upper_bounds(high))
-        case ir.Equal(left=left, right=right) if outcome:
-            yield from ((left, right, 0), (right, left, 0))
-        case ir.Equal(left=ir.Length() as length, right=ir.Literal(value=0) as zero):
-            yield zero, length, 1
-        case ir.Contains(item=item, collection=ir.Range(lo=lo, hi=hi, step=ir.Literal(value=1))) if outcome:
-            yield lo, item, 0
-            yield from ((item, bound, 1) for bound in _upper_bounds(hi))
-
-
-def _upper_bounds(value: ir.Expr) -> Iterator[ir.Expr]:
-    yield value
-    if isinstance(value, ir.ExtremeOf) and value.extreme is ir.Extreme.LEAST:
-        yield from extreme_arguments(value)
-
-
-def _linear(value: ir.Expr) -> tuple[ir.Expr | None, int]:
-    """Split an integer into a term, which is None for a constant, and an offset."""
-    match value := strip(value):
-        case ir.Literal(value=int(number)):
-            return None, number
-        case ir.Arithmetic(op=ir.ArithmeticOp.ADD | ir.ArithmeticOp.SUBTRACT, right=ir.Literal(value=int(number))):
-            term, offset = _linear(value.left)
-            return term, offset + (number if value.op is ir.ArithmeticOp.ADD else -number)
-    return value, 0
