@@ -224,6 +224,54 @@ def test_an_operand_that_more_messages_skip_must_not_raise(total, partial, tmp_p
         compile_model(load(tmp_path, LOOKUP.format(partial)).Model)
 
 
+STRANGER = """
+from __future__ import annotations
+from quorate.models.language import *
+
+@message
+class Vote:
+    pass
+
+@message
+class Commit:
+    pass
+
+class Client(Process):
+    @action
+    def ask(self) -> None:
+        self.broadcast(Commit(), to=Node)
+
+class Node(Process):
+    trusted: Map[Ref[Node], bool] = durable(every(False))
+    done: bool = durable(False)
+
+    @action
+    def vote(self) -> None:
+        self.broadcast(Vote(), to=Node)
+
+    @receive
+    def on_commit(self, m: Commit, sender: Ref[Node]) -> None:
+        require(len(heard(self, Vote)) >= 1 or {})
+        self.done = True
+
+class Model(Protocol):
+    nodes: Cluster[Node] = cluster(2)
+    clients: Cluster[Client] = cluster(1)
+    network = MessageSet()
+"""
+
+
+@pytest.mark.parametrize(
+    "operand", ["self.trusted[WHO]", "self.is_quorum({WHO, self.id})", "self.is_quorum(heard(self, Vote) | {WHO})"]
+)
+def test_more_messages_do_not_hide_an_identity_of_another_cluster(operand, tmp_path):
+    def list_doubts(who):
+        return compile_model(load(tmp_path, STRANGER.format(operand.replace("WHO", who))).Model).doubtful_guards
+
+    assert list_doubts("sender")
+    assert not list_doubts("self.id")
+
+
 class Weighted(Process):
     @action
     def count(self) -> None:

@@ -25,7 +25,7 @@ from ..iteration_order.analysis import source_text
 from ..iteration_order.loops import assigned_locals
 from ..iteration_order.skipping import find_failures
 from .effects import Effect, describe_effect
-from .identities import symmetric_names
+from .identities import may_have_wrong_cluster, symmetric_names
 from .totality import Totality
 
 
@@ -146,6 +146,8 @@ class _GuardRule(TrendAnalysis):
         is_likely = self._may_fail(function, node, is_strict=False) or isinstance(node, ir.Nth)
         # A failure that more messages can prevent would go unnoticed, so even an unlikely one counts.
         can_be_hidden = any(deciding) or not control.rises()
+        if not control.rises() and may_have_wrong_cluster(self.program, function, node, join(operands).clusters):
+            self.doubt = self.doubt or node.place
         if not is_likely and not (can_be_hidden and self._may_fail(function, node, is_strict=True)):
             return
         if not any(deciding) and self.totality.shows(function, node, join(operands).clusters):

@@ -11,6 +11,7 @@ from collections.abc import Iterator
 from ....models.language import Process
 from ... import ir
 from ...ir.callgraph import reachable_functions, walk_reachable
+from ...ir.features import HEARD
 from ...ir.quorums import countable
 from ...ir.value_flow import Value, flow_of
 from ...semantics.traversal import BreadthFirst
@@ -45,21 +46,41 @@ def possible_names(program: ir.Program, function: ir.Function, value: ir.Expr) -
     return names
 
 
-def may_have_wrong_cluster(program: ir.Program, function: ir.Function, operation: ir.Node) -> bool:
-    """Return whether a lookup or a test for a majority may fail because of the cluster that an identity belongs to."""
+def may_have_wrong_cluster(
+    program: ir.Program, function: ir.Function, operation: ir.Node, heard: frozenset[str] | None = None
+) -> bool:
+    """Return whether a lookup or a test for a majority may fail because of the cluster that an identity belongs to.
+
+    In a guard, the caller gives the clusters of the identities that come from `heard`, which the type does not tell.
+    """
     if len(program.clusters) < 2:
         return False
+
+    def list_names(value: ir.Expr) -> frozenset[str]:
+        if heard is None:
+            return _names_within_step(program, function, value)
+        others = (_names_within_step(program, *origin) for origin in _list_origins(program, function, value))
+        return heard.union(unexpected_senders(program, function, value), *others)
+
     match operation:
         case ir.ProcessAt(processes=processes, ref=ref):
-            return not _names_within_step(program, function, ref) <= _list_clusters(program, processes)
+            return not list_names(ref) <= _list_clusters(program, processes)
         case ir.MapItem(value=ir.Expr(type=ir.MapT(key=keys)), key=key):
-            return not _names_within_step(program, function, key) <= symmetric_names(program, keys)
+            return not list_names(key) <= symmetric_names(program, keys)
         case ir.Majority(owner=owner, members=members):
-            counted = _names_within_step(program, function, members)
+            counted = list_names(members)
             if not counted <= countable(program):
                 counted |= symmetric_names(program, owner.type)
             return len(counted) > 1
     return False
+
+
+def _list_origins(program: ir.Program, function: ir.Function, value: ir.Expr) -> Iterator[tuple[ir.Function, ir.Expr]]:
+    """Yield the expressions in which the identities of a value arise, such as fields and senders, but not `heard`."""
+    for owner, source, _ in _trace(program, function, value):
+        is_derived = any(_ref_classes(earlier.type) for _, earlier, _ in _sources(program, owner, source))
+        if not is_derived and not isinstance(source, HEARD):
+            yield owner, source
 
 
 def _names_within_step(program: ir.Program, function: ir.Function, value: ir.Expr) -> frozenset[str]:
