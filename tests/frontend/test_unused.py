@@ -301,6 +301,8 @@ def test_a_replaced_definition_is_an_error_in_any_module(candidate, imports, fil
         "from script import *\nfrom other_script import *\nENTRY = (main, Options)",
         f"from own_rules import *\n{BUNDLED_RULES}{OWN_PROPERTY}",
         "import fast_script",
+        "from script import *\nfrom other_script import *\nif __name__ == '__main__':\n    main()",
+        "from typing import TYPE_CHECKING\nif TYPE_CHECKING:\n    def main(): ...\nfrom script import *",
         f"if len(__name__) > 99:\n    {OWN_PROPERTY.replace('    ', '        ')}else:\n    {BUNDLED_RULES}",
         f"import quorate.invariants\nlog_matching = quorate.invariants.log_matching\n{BUNDLED_RULES}",
         "from networkx import Graph\nfrom networkx import DiGraph as Graph",
@@ -312,6 +314,23 @@ def test_a_replaced_definition_is_an_error_in_any_module(candidate, imports, fil
 )
 def test_an_import_that_loses_nothing_of_the_model_is_no_error(candidate, imports):
     assert check_unused(with_imports(candidate, imports)) == ()
+
+
+@pytest.mark.parametrize(
+    "imports",
+    [
+        "def main():\n    pass\nfrom script import main\nRESULT = main()",
+        "from script import *\nfrom other_script import *\nRESULT = main()",
+        "import script\nmain: object = script.main\nfrom other_script import *\nRESULT = main()",
+        "import script\nmain = script.main\nfrom other_script import main\nRESULT = main()",
+        "main = (lambda: print)()\nfrom script import *\nRESULT = main()",
+        "import script\nOptions = script.Options\nfrom rival_script import *\nRESULT = Options()",
+        "from script import Options\nUnused = Options\nfrom rival_script import *\nRESULT = Options()",
+    ],
+)
+def test_a_replaced_definition_is_an_error_if_the_module_calls_it(candidate, imports):
+    with pytest.raises(ModelErrors, match=r"replaces (main|Options)"):
+        check_unused(with_imports(candidate, imports))
 
 
 def test_a_replaced_class_is_an_error_if_only_another_module_uses_it(candidate):

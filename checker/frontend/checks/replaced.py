@@ -50,9 +50,27 @@ def find_replacements(
             for imported in _list_imported(module, trees[module]):
                 if imported not in pending and _is_users(imported):
                     pending.append(imported)
-    names = {node.id for tree in trees.values() for node in ast.walk(tree) if isinstance(node, ast.Name)}
+    nodes = (node for tree in trees.values() for node in ast.walk(tree))
+    names = {node.id for node in nodes if isinstance(node, ast.Name) and isinstance(node.ctx, ast.Load)}
+    called_early = {name for tree in trees.values() for name in _list_called_on_import(tree)}
     for module, tree in trees.items():
-        yield from _ModuleImports(module, is_called, names).list_replacements(tree.body, {})
+        yield from _ModuleImports(module, is_called, names, called_early).list_replacements(tree.body, {})
+
+
+def _list_called_on_import(node: ast.AST) -> Iterator[str]:
+    """Yield the names that code calls outside the bodies of functions, as in `QUORUM = majority(5)` or a decorator."""
+    parts = list(ast.iter_child_nodes(node))
+    called = list(getattr(node, "decorator_list", ()))
+    match node:
+        case ast.FunctionDef() | ast.AsyncFunctionDef():
+            parts = [node.args, *node.decorator_list]
+        case ast.If(test=ast.Compare(left=ast.Name(id="__name__"), ops=[ast.Eq()])):
+            parts = list(node.orelse)
+        case ast.Call(func=function):
+            called.append(function)
+    yield from (ast.unparse(function).rpartition(".")[2] for function in called)
+    for part in parts:
+        yield from _list_called_on_import(part)
 
 
 def _list_imported(module: ModuleType, tree: ast.Module) -> Iterator[ModuleType]:
@@ -69,11 +87,16 @@ def _list_imported(module: ModuleType, tree: ast.Module) -> Iterator[ModuleType]
 
 @dataclass(frozen=True)
 class _ModuleImports:
-    """A module that has run. `is_called` says whether the model calls a function, and `names` are in its files."""
+    """A module that has run.
+
+    `is_called` says whether the model calls a function. Its files read the `names`, and call those in `called_early`
+    while they are imported.
+    """
 
     module: ModuleType
     is_called: Callable[[FunctionType], bool]
     names: Collection[str]
+    called_early: Collection[str]
 
     def list_replacements(self, body: Iterable[ast.stmt], own: dict[str, _Binding]) -> Iterator[Replacement]:
         """Yield those of some statements. `own` has the user's bindings before them, and receives those after them."""
@@ -81,8 +104,9 @@ class _ModuleImports:
             match node:
                 case ast.FunctionDef(name=name) | ast.ClassDef(name=name):
                     own[name] = _Binding(node)
-                case ast.Assign(targets=[ast.Name(id=name)], value=ast.Attribute() | ast.Name()):
-                    own[name] = _Binding(node)
+                case ast.Assign(targets=[ast.Name(id=name)]) | ast.AnnAssign(target=ast.Name(id=name)):
+                    if isinstance(node.value, ast.Attribute | ast.Name | ast.Call | ast.Lambda):
+                        own[name] = _Binding(node)
                 case ast.ImportFrom():
                     yield from self._bind_imports(node, own)
                 case _:
@@ -106,29 +130,34 @@ class _ModuleImports:
             return False
         if self._is_kept(name, earlier) or (isinstance(final, type) and earlier.value in final.__mro__):
             return False
-        is_used = self.is_called(final) if isinstance(final, FunctionType) else name in self.names
-        if isinstance(earlier.node, ast.Assign):
-            return is_used and _is_star(later) and isinstance(final, FunctionType) and not self._is_same(earlier, final)
+        is_used = self._is_used(name, final)
+        if isinstance(earlier.node, ast.Assign | ast.AnnAssign):
+            return is_used and isinstance(final, FunctionType | type) and not self._is_same(earlier.node, final)
         if _is_star(earlier.node):
             # The name only came along with others, so it counts only if nobody has chosen between the two.
             return is_used and _is_star(later)
         # A library may define a fallback, and then try to import a faster version.
         return is_used or _is_star(later) or earlier.value is not None
 
+    def _is_used(self, name: str, value: object) -> bool:
+        if isinstance(value, FunctionType):
+            return self.is_called(value) or name in self.called_early
+        return name in self.names
+
     def _is_kept(self, name: str, earlier: _Binding) -> bool:
         """Return whether the module has the earlier definition under another name, and the model may still use it."""
-        for value in vars(self.module).values():
+        for alias, value in vars(self.module).items():
             if isinstance(value, FunctionType | type):
                 is_own = value.__module__ == self.module.__name__ and value.__qualname__ == name
                 is_earlier = is_own if earlier.value is None else value is earlier.value
-                if is_earlier and (isinstance(value, type) or self.is_called(value)):
+                if is_earlier and self._is_used(alias, value):
                     return True
         return False
 
-    def _is_same(self, assignment: _Binding, final: object) -> bool:
+    def _is_same(self, assignment: ast.Assign | ast.AnnAssign, final: object) -> bool:
         """Return whether an assignment such as `safe = rules.safe` has bound the value that the name still has."""
-        assert isinstance(assignment.node, ast.Assign)
-        first, *attributes = ast.unparse(assignment.node.value).split(".")
+        assert assignment.value is not None
+        first, *attributes = ast.unparse(assignment.value).split(".")
         value = vars(self.module).get(first)
         for attribute in attributes:
             value = getattr(value, attribute, None)
@@ -156,6 +185,8 @@ def _values_of(module: ModuleType, node: ast.ImportFrom) -> dict[str, object]:
 def _list_branches(node: ast.stmt) -> list[list[ast.stmt]]:
     """Return the alternatives within a statement of a module."""
     match node:
+        case ast.If(test=ast.Name(id="TYPE_CHECKING") | ast.Attribute(attr="TYPE_CHECKING")):
+            return [node.orelse]
         case ast.If():
             return [node.body, node.orelse]
         case ast.Try():
