@@ -149,14 +149,15 @@ def _probe(program: ir.Program, compiler: FunctionCompiler) -> ir.Program:
     of_members, notices = keep_symmetry(program, skipping, partial(can_probe, sources=compiler.sources))
     skipping += of_members
     program = program.replaced(notices=(*program.notices, *notices))
+    generators = compiler.notes.unfinished_generators
     if hearing := list(list_doubtful_iterables(program)):
         # If that settles the doubts, the guards need not be tried with fewer messages, which is much slower.
-        probed, refusals = probe_skipped_items(program, [*skipping, *hearing], compiler.sources)
+        probed, refusals = probe_skipped_items(program, [*skipping, *hearing], generators, compiler.sources)
         probed, errors = check_guard_rule(probed)
         if not (refusals or errors or probed.doubtful_guards):
             return probed
-    if skipping:
-        program, refusals = probe_skipped_items(program, skipping, compiler.sources)
+    if skipping or generators:
+        program, refusals = probe_skipped_items(program, skipping, generators, compiler.sources)
         compiler.errors += refusals
     return program
 

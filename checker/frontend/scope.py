@@ -81,6 +81,8 @@ class Notes:
     """The functions that stand for `Timer(...)`."""
     outlasts: dict[str, tuple[ir.ReadField, ir.ReadField]] = field(default_factory=dict)
     """The functions that stand for `outlasts(...)`, with its arguments."""
+    unfinished_generators: list[ir.Expr] = field(default_factory=list)
+    """The generators that may fail, and that CPython may leave before their end although the IR has every item."""
     has_class_arguments: bool = False
     fillings: list[NotedFilling] = field(default_factory=list)
 

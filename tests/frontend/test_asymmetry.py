@@ -225,6 +225,8 @@ RARE_TESTS = {
     "parameter": ("any(k == FIRST or k // self.zero > 0 for k in {a.n for a in self.nodes})", "ZeroDivisionError"),
     "isdisjoint": ("{True}.isdisjoint(a.n == FIRST or a.log[0] for a in self.nodes)", "IndexError"),
     "issuperset": ("{False}.issuperset(a.n == FIRST or a.log[0] for a in self.nodes)", "IndexError"),
+    "issubset": ("{True}.issubset(a.n == FIRST or a.log[0] for a in self.nodes)", "IndexError"),
+    "intersection": ("len({True}.intersection(a.n == FIRST or a.log[0] for a in self.nodes)) > 0", "IndexError"),
 }
 
 
@@ -258,6 +260,13 @@ def test_isdisjoint_stops_at_the_deciding_item_of_a_list_in_machine_code(tmp_pat
     test = "not {1}.isdisjoint(1 // (1 - k) for k in [0, 1])"
     model = load(tmp_path, HEADER + RARE_FAILURES.format(test=test)).Model
     assert result_of(model, engine="native") == "holds"
+
+
+@pytest.mark.parametrize("engine", ["reference", "native"])
+def test_issubset_computes_every_item_on_each_engine(engine, tmp_path):
+    model = load(tmp_path, HEADER + RARE_FAILURES.format(test="{1}.issubset(1 // (1 - k) for k in [0, 1])")).Model
+    with pytest.raises(ModelFailed, match="ZeroDivisionError"):
+        check(model(), engine=engine, exactly=True)
 
 
 def test_sign_of_an_index_is_found_without_following_each_path_to_it(tmp_path):

@@ -20,6 +20,8 @@ DEPENDENT = [
     "self.flag = any(x > 0 or self.log[0] > 0 for x in self.items)",
     "self.flag = self.items.isdisjoint(self.log[x] for x in self.table)",
     "self.flag = self.items.issuperset(self.log[x] for x in self.table)",
+    "self.flag = self.items.issubset(self.log[x] for x in self.table)",
+    "found = set(self.items)\nfound.intersection_update(self.log[x] for x in self.table)\nself.flag = 0 in found",
     "self.flag = any(\n    self.log[x] > 0\n    for x in self.items\n    - {0}\n)",
     "self.flag = any(self.log[x] > self.table[y] for x in self.items for y in range(2))",
     "self.flag = any(self.log[x + y] > 0 for x in self.items for y in self.table)",

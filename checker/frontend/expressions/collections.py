@@ -92,6 +92,15 @@ def other_set(scope: LocalScope, node: ast.expr, owner: ir.Expr) -> ir.Expr:
     return scope.expr(build.call("frozenset", node, node), owner.type)
 
 
+def note_early_stop(scope: LocalScope, given: ast.expr, other: ir.Expr) -> None:
+    """Have the reference engine compute all of `other`, the argument of `intersection` or `issubset`, as the others do.
+
+    CPython leaves a generator once it has seen every member of the receiver, which could hide a later failure.
+    """
+    if isinstance(given, ast.GeneratorExp) and may_fail(with_callees(scope.compiler.functions, other)):
+        scope.compiler.notes.unfinished_generators.append(other.replaced(place=scope.place(given)))
+
+
 def _other_set(scope: LocalScope, node: ast.Call, owner: ir.Expr, given: ast.expr) -> tuple[ir.Expr, ir.Type]:
     """Return an argument of a set method, and a type that holds both sets. Members that are None stay."""
     other = other_set(scope, given, owner)
@@ -111,9 +120,10 @@ def _set_operation(scope: LocalScope, node: ast.Call, owner: ir.Expr) -> ir.Expr
         if isinstance(given, ast.Starred) and is_variadic:
             lacking = node.func.value if op is ir.SetOp.INTERSECTION else None
             given, own = _members_of_all(given, lacking), ir.SetOp.DIFFERENCE if lacking else op
-        owner = scope.mark(
-            combine_sets(scope, node, owner, own, _other_set(scope, node, owner, given)[0]), "set method"
-        )
+        other, _ = _other_set(scope, node, owner, given)
+        if op is ir.SetOp.INTERSECTION:
+            note_early_stop(scope, given, other)
+        owner = scope.mark(combine_sets(scope, node, owner, own, other), "set method")
     return owner
 
 
@@ -148,7 +158,10 @@ def _as_quantifier(scope: LocalScope, node: ast.Call, owner: ir.Expr, test: ast.
 def _inclusion(op: ir.OrderOp, scope: LocalScope, node: ast.Call, owner: ir.Expr) -> ir.Expr:
     if op is ir.OrderOp.GREATER_EQUAL and (lazy := _as_quantifier(scope, node, owner, ast.In())):
         return lazy
-    other, joined = _other_set(scope, node, owner, _argument(scope, node))
+    given = _argument(scope, node)
+    other, joined = _other_set(scope, node, owner, given)
+    if op is ir.OrderOp.LESS_EQUAL:
+        note_early_stop(scope, given, other)
     return ir.Order(scope.place(node), ir.Bool(), op, *(convert(side, joined) or side for side in (owner, other)))
 
 

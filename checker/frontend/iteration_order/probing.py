@@ -15,13 +15,17 @@ from .analysis import source_text
 
 
 def probe_skipped_items(
-    program: ir.Program, iterables: Sequence[ir.Expr], sources: SourceIndex
+    program: ir.Program, iterables: Sequence[ir.Expr], generators: Sequence[ir.Expr], sources: SourceIndex
 ) -> tuple[ir.Program, list[ModelError]]:
-    """Return the program in which these iterations skip no failure, and an error for each that Python cannot match."""
+    """Return the program in which these iterations skip no failure, and an error for each that Python cannot match.
+
+    The IR already has every item of the `generators`. To reorder one, the reference engine computes them all too.
+    """
     marked = set(map(id, iterables))
     reorderings: dict[Reordering, None] = {}
     loops, errors = set(program.loops), []
-    for iterable, inside in list_iterations(program, marked):
+    iterations = [*list_iterations(program, marked), *((generator, ()) for generator in generators)]
+    for iterable, inside in iterations:
         level = len(marked & {id(node) for node in walk_reachable(program, *inside)})
         function = _find_owner(iterable.place, sources)
         if function is None:

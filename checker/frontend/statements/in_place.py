@@ -19,7 +19,7 @@ from ..declarations.types import dict_type
 from ..expressions import dicts
 from ..expressions.arguments import check_arguments
 from ..expressions.attributes import slice_bounds
-from ..expressions.collections import find_index, other_set
+from ..expressions.collections import find_index, note_early_stop, other_set
 from ..expressions.comprehensions import list_members, lower_iterable
 from ..expressions.convert import convert, dict_entries, empty_dict
 from ..expressions.evaluation import deferred_parts, with_callees
@@ -287,6 +287,8 @@ def _set_update(op: ir.SetOp) -> Callable[[_MethodCall], Block]:
         others, new = [], call.whole
         for node in call.arguments(1, 1 if op is ir.SetOp.SYMMETRIC else 8):
             others.append(other_set(call.scope, node, call.whole))
+            if op is ir.SetOp.INTERSECTION:
+                note_early_stop(call.scope, node, others[-1])
             new = combine_sets(call.scope, call.node, new, op, others[-1])
         admit(call.scope, call.location, new.type)
         return call.commit(new, Change((), _SET, merged=tuple(others), lazy=call.lazy_arguments()))
