@@ -136,7 +136,7 @@ class FailingRun(NamedTuple):
         finding: The failure, and what it may rest on.
         remedy: The declarations that settle it either way.
         name: The property or goal that fails, or an empty string.
-        trace: The `Trace`, or None if it was not reconstructed.
+        trace: The `Trace`, or None if it was not reconstructed, or is a step that no search or proof can take.
     """
 
     finding: str

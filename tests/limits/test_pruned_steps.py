@@ -23,6 +23,7 @@ from ..support.limits import (
     add,
     edit,
     names_of,
+    open_names_of,
 )
 
 ENTRY_POINTS = {
@@ -117,9 +118,9 @@ def test_an_invariant_that_states_the_limit_is_no_tautology(test, warnings, buil
     assert names_of(exactly(model)) == warnings
 
 
-def test_a_proof_shows_that_nothing_is_pruned_or_else_warns(build):
+def test_a_proof_shows_that_nothing_is_pruned_or_else_stays_open(build):
     assert names_of(prove(build(CAR_PARK, CORRECT)(spaces=2))) == []
-    assert names_of(prove(build(CAR_PARK, CORRECT, BACKLOG)(spaces=2))) == ["undeclared-limit:spaces"]
+    assert open_names_of(prove(build(CAR_PARK, CORRECT, BACKLOG)(spaces=2))) == ["undeclared-limit:spaces"]
 
 
 def test_an_error_beyond_the_limit_is_an_open_run(build):
@@ -186,7 +187,11 @@ def test_the_room_adds_no_choice_and_no_key(build):
     protocol = build(CHOICES)()
     own, roomy = System(protocol), System(with_excess(protocol, {"spaces": 2}))
     assert (roomy.protocol_steps, roomy.shape.initial) == (own.protocol_steps, own.shape.initial)
-    assert "undeclared-limit:spaces" in names_of(exactly(type(protocol)))  # the ticket has no room
+
+
+def test_a_step_that_gets_no_room_is_no_pass(build):
+    result = exactly(build(CHOICES))  # the ticket that `issue` makes is too large, and violates the invariant
+    assert (result.verdict, open_names_of(result)) == ("inconclusive", ["undeclared-limit:spaces"])
 
 
 @pytest.mark.parametrize("edits", [[], [LEAVES]], ids=["enforced", "limit"])

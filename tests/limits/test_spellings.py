@@ -6,7 +6,7 @@ from quorate.checker import check, prove, replay
 from quorate.checker.frontend import compile_model
 from quorate.checker.parameters import ParameterKind, describe_parameters
 
-from ..support.limits import names_of
+from ..support.limits import names_of, open_names_of
 from ..tiers import thin
 
 SHELF = """
@@ -121,13 +121,13 @@ def test_omitted_code_is_not_assumed_to_keep_to_a_limit(build):
     assert (violation.name, violation.takes["couriers_excess"]) == ("is_on_time", 1)
 
 
-def test_a_proof_warns_if_only_omitted_code_could_exceed_the_limit(build):
+def test_a_proof_is_open_if_only_omitted_code_could_exceed_the_limit(build):
     proof = prove(build(ORDERS, ("= sum(", "= min(self.couriers, sum("), ("if is_urgent)", "if is_urgent))"))())
-    assert (bool(proof), proof.unbounded) == (True, ("history",))
-    assert "undeclared-limit:couriers" in names_of(proof)
+    assert (bool(proof), proof.unbounded) == (False, ("history",))
+    assert open_names_of(proof) == ["undeclared-limit:couriers"]
 
 
-def test_so_does_one_whose_limit_is_the_size_of_a_cluster(build):
+def test_so_is_one_whose_limit_is_the_size_of_a_cluster(build):
     edits = (
         ("class Model", "class Courier(Process):\n    pass\n\nclass Model"),
         ("couriers: int = 2", "couriers: Cluster[Courier] = cluster(2)"),
@@ -135,7 +135,7 @@ def test_so_does_one_whose_limit_is_the_size_of_a_cluster(build):
         ("if is_urgent)", "if is_urgent))"),
         ("> self.couriers", "> len(self.couriers)"),
     )
-    assert "undeclared-limit:couriers" in names_of(prove(build(ORDERS, *edits)()))
+    assert open_names_of(prove(build(ORDERS, *edits)())) == ["undeclared-limit:couriers"]
 
 
 INSPECTION = "self.is_late = self.busy > self.couriers"

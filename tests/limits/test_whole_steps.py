@@ -42,9 +42,10 @@ def test_a_harmless_long_step_is_taken(build, no_far_search):
     assert "undeclared-limit:spaces" not in names_of(result)
 
 
-def test_a_step_beyond_any_room_is_reported(build):
+def test_a_step_beyond_any_room_is_no_pass(build):
     result = exactly(build(CAR_PARK, WIDE, ("+= 1", "+= 1000"))())
-    assert (result.exceeded, "undeclared-limit:spaces" in names_of(result)) == ((), True)
+    assert (result.verdict, result.exceeded) == ("inconclusive", ())
+    assert [warning.name for warning in result.warnings if warning.run] == ["undeclared-limit:spaces"]
 
 
 def test_a_model_without_an_invariant_can_be_confined(build):

@@ -29,7 +29,7 @@ def warn_beyond(protocol: Protocol, names: Collection[str], finding: str) -> Dia
 
 
 def warn_of_overrun(protocol: Protocol, names: Collection[str], finding: str, trace: Trace | None) -> Diagnostic:
-    """Return the warning for a run that exceeds these parameters and fails."""
+    """Return the open run that exceeds these parameters and fails or, without a trace, cannot be checked."""
     if trace is not None:
         used = trace.system.protocol.parameters
         if " (with " not in finding:  # an error at raised bounds names them itself

@@ -8,8 +8,8 @@ That line needs a finished search with enough room for every such step.
 
 The excess is an ordinary bound. It starts at 1, and rises until it suffices for every step from a state within the
 declared types. A counter can go on past any excess, so several such steps get only a short search, with `FAR_EXCESS`.
-The warning `undeclared-limit` means that a step stays pruned, that the search did not finish, or that a run fails which
-may rest on the room alone. It has that run then, and the result is inconclusive.
+The warning `undeclared-limit` means that the search did not finish, that a step stays pruned, or that a run fails which
+may rest on the room alone. In the last two cases no more work would help, and the result is inconclusive.
 """
 
 from __future__ import annotations
@@ -92,6 +92,8 @@ class _Search(NamedTuple):
     reason: str = ""
     violation: Violation | None = None
     """A violation that only a search with a constraint on the room has found."""
+    lacks_room: bool = False
+    """Whether a single step exceeds the most room."""
 
 
 class _Repetition:
@@ -196,7 +198,7 @@ class _Repetition:
     def _report_error(self, names: set[str], error: ModelError) -> None:
         """Warn of an error, since the code need not work beyond its types. Raise it if the room is no excuse."""
         if not isinstance(error, ModelFailed):
-            self._warn_of_gap(names, error.what)
+            self._warn_of_run(names, error.what, None)
             return
         is_own_error = names == {NETWORK} and not error.is_overflow
         counts = (error.exceeds_limit or is_own_error) and rests_on_enforced(self._protocol, names, error.found)
@@ -268,7 +270,8 @@ class _Repetition:
             tight = self._list_tight(names, confined) - self._capacities
             if not tight:
                 return _Search(near if room == ROOMS[0] else self._run(amounts, self._plan_request()))
-        return _Search(near, tight, f"a step exceeds it by more than {ROOMS[-1]}, and stays unchecked")
+        reason = f"a step exceeds it by more than {ROOMS[-1]}, and stays unchecked"
+        return _Search(near, tight, reason, lacks_room=True)
 
     def _conclude(self, names: set[str], search: _Search) -> None:
         first = self._log.result
@@ -290,7 +293,7 @@ class _Repetition:
             self._warn_of_gap(names, f"the check did not finish: {result.reason}", result)
         elif unwidened := names & self._list_pruning(result):
             what = "some steps stay unchecked, because the search lists every value of their record or key"
-            self._warn_of_gap(unwidened, what)
+            self._warn_of_run(unwidened, what, None)
         else:
             passed = names - search.unfinished - self._blamed
             self._log = replace(self._log, exceeded=tuple(dict.fromkeys((*self._log.exceeded, *sorted(passed)))))
@@ -310,6 +313,8 @@ class _Repetition:
         names = search.unfinished - {NETWORK}
         if search.violation is not None:
             self._warn_of_run(names or search.unfinished, search.reason, search.violation.found)
+        elif search.lacks_room:
+            self._warn_of_run(names, search.reason, None)
         elif names:
             self._warn_of_gap(names, search.reason)
 

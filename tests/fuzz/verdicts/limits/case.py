@@ -119,11 +119,13 @@ class LimitCase(Case):
             return self._confirm_red(VIOLATED)
         if result:
             return self._confirm_pass(result)
+        if isinstance(result, Proof) and not any(run.trace for run in result.open_runs):
+            return "inconclusive"  # without inference, it may lack the lemma that rules out a pruned step
         if result.open_runs:
             self._confirm_red(OPEN)
             self._confirm_open_runs(result)
             return OPEN
-        if not isinstance(result, Proof) and result.exhaustive:
+        if result.exhaustive:
             raise MismatchError("inconclusive without a run", f"{result!r} for\n{self.source}")
         return "inconclusive"
 

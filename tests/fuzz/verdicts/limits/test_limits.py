@@ -12,7 +12,6 @@ from ....tiers import thin
 from ..comparison import compare
 from .case import LimitCase
 from .generator import STORES, generate
-from .sampling import expect_only_unfixed
 
 
 def run_seeds(seeds, mode, folder, write=generate):
@@ -47,7 +46,7 @@ def with_inductive_invariant(seed):
 def test_no_proof_passes_a_broken_model(tmp_path):
     counts, failures = run_seeds(range(0, 56, 4), "limits-prove", tmp_path, with_inductive_invariant)
     assert counts["limits-prove: violated"], counts
-    expect_only_unfixed(failures)
+    assert not failures
     assert counts["limits-prove: holds"], counts
 
 
