@@ -112,6 +112,8 @@ UNSAFE_ELSEWHERE = (
 )
 """Negative controls that are safe only at their recorded parameters, which this benchmark does not pass."""
 
+STALLING = ("multi-paxos-leaves-holes", "raft-insists-on-candidacy", "raft-never-frees-vote", "raft-sends-nothing")
+"""Negative controls that are safe, but miss a recovery goal. The default check rightly reports that."""
 
 RULES = ("kept", "deleted")
 
@@ -170,7 +172,7 @@ def mutant_cases() -> Iterator[BoundsCase]:
         if lengths := [mutant.length for mutant in variants if mutant.length is not None]:
             breaks = frozenset(mutant.breaks for mutant in variants if mutant.breaks)
             yield BoundsCase(first.name, "mutant", command, breaks, min(lengths), first.original)
-        elif first.name not in UNSAFE_ELSEWHERE and first.original.__name__ not in UNSAFE_AS_PUBLISHED:
+        elif first.name not in (*UNSAFE_ELSEWHERE, *STALLING) and first.original.__name__ not in UNSAFE_AS_PUBLISHED:
             yield BoundsCase(first.name, "control", command)
 
 
