@@ -55,6 +55,7 @@ LEMMA = (
 
     @invariant""",
 )
+MIXED_BOUND = 'used: Annotated[int, Range(0, "limit")]', 'used: Annotated[int, Range(0, "limit * (epochs + 1)")]'
 ALWAYS_TRUE = "self.used <= self.limit", "self.used <= self.limit or self.used > 0"
 
 
@@ -69,13 +70,29 @@ def test_a_bug_that_is_too_deep_for_the_search_prevents_the_proof(edits, name, b
 
 @pytest.mark.parametrize(
     "edits",
-    [(CORRECT, LEMMA), (ALWAYS_TRUE,), (("limit: int = 1", "limit: int = search_bound(1)"),)],
-    ids=["a lemma keeps to it", "the invariant does not need it", "it is declared"],
+    [
+        (CORRECT, LEMMA),
+        (ALWAYS_TRUE,),
+        (ALWAYS_TRUE, MIXED_BOUND),
+        (("limit: int = 1", "limit: int = search_bound(1)"),),
+    ],
+    ids=["a lemma keeps to it", "the invariant does not need it", "it also names a search bound", "it is declared"],
 )
 def test_a_proof_that_does_not_rest_on_an_undeclared_bound_stands(edits, build):
     proof = prove(build(QUOTA, *edits)())
     assert (bool(proof), "epochs" in proof.unbounded) == (True, True)
     assert "undeclared-limit:limit" not in names_of(proof)
+
+
+def test_a_record_that_gets_no_room_is_not_assumed_to_keep_to_the_bound(build):
+    edits = (
+        ("class Model", '@record\nclass Usage:\n    count: Annotated[int, Range(0, "limit")]\n\nclass Model'),
+        ('used: Annotated[int, Range(0, "limit")] = shared(0)', "used: Usage = shared(Usage(0))"),
+        ("def deliver(self)", "def deliver(self, seen: Usage)"),
+        ("self.used += 1", "require(seen == self.used)\n        self.used = Usage(seen.count + 1)"),
+        ("self.used <=", "self.used.count <="),
+    )
+    assert open_names_of(prove(build(QUOTA, *edits)())) == ["undeclared-limit:limit"]
 
 
 def test_a_whole_search_stands_in_for_the_lemma(build):

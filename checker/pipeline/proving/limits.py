@@ -58,7 +58,7 @@ def check_limits(proof: Proof, prover: Prover, search: ViolationSearch) -> Proof
 
     def warn_of_gaps(names: Collection[str]) -> Iterator[Diagnostic]:
         if (uncovered := assumed.intersection(names)) and not is_covered():
-            finding = "the proof does not cover them, and its lemmas do not rule them out"
+            finding = "the proof does not cover them, and needs a lemma that rules them out or a declaration"
             yield warn_of_overrun(model.protocol, uncovered, finding, None)
 
     search_beyond = partial(_search_beyond, search)
@@ -98,9 +98,9 @@ def _holds_with_any_room(names: Collection[str], proof: Proof, prover: Prover) -
     Some types get no room. They stay limits, so that a step which exceeds one fails.
     """
     try:
-        strict = with_limits(ProofModel(prover.protocol, prover.program), names)
-        model = ProofModel.compile(with_excess(strict.protocol, dict.fromkeys(names, 1)))
-        excesses = [name_excess(model.program.cls, name) for name in sorted(names)]
+        excesses = [name_excess(prover.program.cls, name) for name in sorted(names)]
+        variant = ProofModel.compile(with_excess(prover.protocol, dict.fromkeys(names, 1)))
+        model = with_limits(variant, names, excesses)
         options = replace(prover.options, unbounded=(*proof.unbounded, *excesses), gives_up=lambda name: True)
         roomy = Prover(model.protocol, model.program, options)
         again = prove_with_candidates(roomy, proof.invariants, proof.lemmas, ())

@@ -109,10 +109,14 @@ class _Limits(Extension):
         return {"_quorate_is_limit": dict.fromkeys(self.names, True)}
 
 
-def with_limits(model: ProofModel, names: Collection[str]) -> ProofModel:
-    """Return the model in which a step fails if it exceeds a type that these parameters bound."""
+def with_limits(model: ProofModel, names: Collection[str], excesses: Collection[str] = ()) -> ProofModel:
+    """Return the model in which a step fails if it exceeds a type that these parameters bound.
+
+    A type that has room of one of the `excesses` goes on pruning.
+    """
     # A bound such as "permits * rounds" would go on pruning unless all its names were limits.
     bounds = [names_in_bounds([bound]) for type_ in state_types(model.program) for bound in bounds_of(type_)]
-    limits = set(names).union(*(named for named in bounds if named.intersection(names)))
+    limiting = (named for named in bounds if named.intersection(names) and named.isdisjoint(excesses))
+    limits = set(names).union(*limiting)
     strict = with_extension(model.program.cls, _Limits(tuple(sorted(limits))))
     return ProofModel(as_instance_of(strict, model.protocol), model.program.replaced(cls=strict))
