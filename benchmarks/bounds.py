@@ -98,8 +98,8 @@ THRESHOLD_SECONDS = (3, 10, 30, 60, 300)
 UNSAFE_MODULES = ("quorate.models.classic.die_hard", "quorate.models.toys")
 """Bundled models that violate a property by design."""
 
-UNSAFE_AS_PUBLISHED = ("ViewstampedReplication", "ViewstampedTransfer")
-"""Bundled protocols with a known bug that needs two crashes, which the default check allows."""
+UNSAFE_AS_PUBLISHED = ("ViewstampedReplication", "ViewstampedTransfer", "WalKeepers")
+"""Protocols with a known violation that the default check reaches, with two crashes or five keepers."""
 
 UNSAFE_ELSEWHERE = (
     "fast-paxos-picks-any-vote-of-three",
@@ -178,13 +178,13 @@ def mutant_cases() -> Iterator[BoundsCase]:
 
 def global_cases() -> Iterator[BoundsCase]:
     """Yield each bug in a model without processes, and each twin once."""
-    twins: dict[str, str] = {}
+    controls: dict[type[Protocol], BoundsCase] = {}
     for bug in list_global_bugs():
-        original = load_arguments([bug.twin]) if bug.kind in PLANTED_KINDS else None
-        yield BoundsCase(bug.name, bug.kind, [bug.model], original=original)
-        twins.setdefault(bug.twin, f"{bug.name}-twin")
-    for twin, name in twins.items():
-        yield BoundsCase(name, "control", [twin])
+        twin = load_arguments([bug.twin])
+        yield BoundsCase(bug.name, bug.kind, [bug.model], original=twin if bug.kind in PLANTED_KINDS else None)
+        if twin.__name__ not in UNSAFE_AS_PUBLISHED:
+            controls.setdefault(twin, BoundsCase(f"{bug.name}-twin", "control", [bug.twin]))
+    yield from controls.values()
 
 
 def held_out_cases() -> Iterator[BoundsCase]:

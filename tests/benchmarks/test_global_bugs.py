@@ -78,8 +78,10 @@ def test_each_bug_and_its_original_are_cases_of_the_benchmark():
 
 
 def test_each_twin_is_a_control_once():
-    controls = [case.arguments[0] for case in bounds.global_cases() if case.kind == "control"]
-    assert sorted(controls) == sorted({bug.twin for bug in BUGS.values()})
+    controls = [bounds.load_arguments(case.arguments) for case in bounds.global_cases() if case.kind == "control"]
+    twins = {bounds.load_arguments([bug.twin]) for bug in BUGS.values()}
+    assert len(controls) == len(set(controls))
+    assert [twin.__name__ for twin in twins - set(controls)] == ["WalKeepers"]
 
 
 def test_a_violation_that_the_twin_shares_does_not_count_for_a_planted_bug():
