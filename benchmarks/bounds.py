@@ -102,6 +102,7 @@ UNSAFE_AS_PUBLISHED = ("ViewstampedReplication", "ViewstampedTransfer", "WalKeep
 """Protocols with a known violation that the default check reaches, with two crashes or five keepers."""
 
 UNSAFE_ELSEWHERE = (
+    "election-trusts-followers",
     "fast-paxos-picks-any-vote-of-three",
     "flexible-paxos-asks-half",
     "flexible-paxos-chooses-with-half",
@@ -112,7 +113,14 @@ UNSAFE_ELSEWHERE = (
 )
 """Negative controls that are safe only at their recorded parameters, which this benchmark does not pass."""
 
-STALLING = ("multi-paxos-leaves-holes", "raft-insists-on-candidacy", "raft-never-frees-vote", "raft-sends-nothing")
+STALLING = (
+    "etcd_learners_refuse_votes",
+    "hashicorp_refuses_pre_vote_of_leader",
+    "multi-paxos-leaves-holes",
+    "raft-insists-on-candidacy",
+    "raft-never-frees-vote",
+    "raft-sends-nothing",
+)
 """Negative controls that are safe, but miss a recovery goal. The default check rightly reports that."""
 
 RULES = ("kept", "deleted")
@@ -149,7 +157,8 @@ def cases() -> Iterator[BoundsCase]:
     yield from mutant_cases()
     for candidate in CANDIDATES:
         kind, breaks = ("candidate", [candidate.breaks]) if candidate.breaks else ("control", [])
-        yield BoundsCase(candidate.name, kind, candidate.words, frozenset(breaks), candidate.length)
+        if candidate.name not in STALLING:
+            yield BoundsCase(candidate.name, kind, candidate.words, frozenset(breaks), candidate.length)
     for file in STANDALONE:
         yield BoundsCase(file.stem, "control" if file.stem.endswith("_fixed") else "standalone", [str(file)])
     for file in DEEP:

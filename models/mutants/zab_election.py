@@ -55,7 +55,7 @@ class StaysInRound(Server):
 @source(f"{CODE}: checkLeader, which ensures that elections terminate")
 @mutant("election-trusts-followers", Election, servers=3, epochs=0)
 class TrustsFollowers(Server):
-    """A server follows a quorum's leader without checking that it still leads, which is slow but safe."""
+    """A server follows a quorum's leader without checking that it still leads, which is safe with one timeout."""
 
     def leads(self, claims: Map[Ref[Server], Claim | None], m: Notification) -> bool:
         return True
