@@ -42,6 +42,13 @@ def test_a_harmless_long_step_is_taken(build, no_far_search):
     assert "undeclared-limit:spaces" not in names_of(result)
 
 
+@pytest.mark.slow
+@pytest.mark.parametrize(("step", "verdict"), [(2, "holds"), (1000, "inconclusive")])
+def test_a_default_check_is_open_only_for_a_step_beyond_any_room(step, verdict, build):
+    model = build(CAR_PARK, CORRECT, BACKLOG, ("queued += 1", f"queued += {step}"))
+    assert check_for(model(), threads=1).verdict == verdict
+
+
 def test_a_step_beyond_any_room_is_no_pass(build):
     result = exactly(build(CAR_PARK, WIDE, ("+= 1", "+= 1000"))())
     assert (result.verdict, result.exceeded) == ("inconclusive", ())

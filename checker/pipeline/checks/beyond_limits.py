@@ -270,8 +270,16 @@ class _Repetition:
             tight = self._list_tight(names, confined) - self._capacities
             if not tight:
                 return _Search(near if room == ROOMS[0] else self._run(amounts, self._plan_request()))
+        if self._is_automatic and not self._exceeds_room(amounts, near.result):
+            return _Search(near, tight, "some searches had too little room for a step, which stays unchecked there")
         reason = f"a step exceeds it by more than {ROOMS[-1]}, and stays unchecked"
         return _Search(near, tight, reason, lacks_room=True)
+
+    def _exceeds_room(self, amounts: Mapping[str, int], near: SearchResult) -> bool:
+        """Return whether a short search has a step that needs more room. Automatic bounds also try less of it."""
+        request = replace(self._plan_safety(near), bounds=BoundsMode.FIXED, seconds=None)
+        request = replace(request, max_states=None, state_limit=FAR_STATES)
+        return bool(self._list_tight(amounts, self._run(amounts, request, is_confined=True).result))
 
     def _conclude(self, names: set[str], search: _Search) -> None:
         first = self._log.result
