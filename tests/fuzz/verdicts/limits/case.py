@@ -120,6 +120,7 @@ class LimitCase(Case):
         if result:
             return self._confirm_pass(result)
         if isinstance(result, Proof) and not any(run.trace for run in result.open_runs):
+            self._confirm_acceptance(result)
             return "inconclusive"  # without inference, it may lack the lemma that rules out a pruned step
         if result.open_runs:
             self._confirm_red(OPEN)
@@ -153,6 +154,9 @@ class LimitCase(Case):
             if run.trace is None:
                 raise MismatchError("an open run has no trace", f"{run.finding} in\n{self.source}")
             self._confirm_replay(run.trace)
+        self._confirm_acceptance(result)
+
+    def _confirm_acceptance(self, result):
         names = [warning.name for warning in result.warnings if warning.run]
         if result.accept(*names).open_runs:
             raise MismatchError("an accepted run stays open", f"{names} in\n{self.source}")
