@@ -20,17 +20,18 @@ def list_changed_files(top: Path, revision: str, *options: str, patterns: Sequen
 
     `options` of `git diff` and `patterns` select among them. Raises: `GitError`, `MachineFailure`.
     """
-    assumed, skipped, submodules = [], [], []
-    for entry in git(top, "ls-files", "-z", "-v", "--stage"):
-        details, _, name = entry.partition("\t")
-        tag, mode = details.split()[:2]
-        if tag.islower():
-            assumed.append(name)
-        if tag.upper() == "S" and os.path.lexists(top / name):  # a sparse checkout has not deleted the others
-            skipped.append(name)
+    marked, submodules = [], []
+    for line in git(top, "ls-files", "-z", "-v", "--stage"):
+        tag, _, entry = line.partition(" ")
+        mode, name = entry.partition(" ")[0], entry.partition("\t")[2]
+        if tag.upper() == "S":
+            if os.path.lexists(top / name):  # a sparse checkout has not deleted the others
+                marked.append(entry)
+        elif tag.islower():
+            marked.append(entry)
         if mode == SUBMODULE and os.path.exists(top / name / ".git"):
             submodules.append(name)
-    with _unmarked_index(top, assumed, skipped) as index:
+    with _unmarked_index(top, marked) as index:
         entries = git(top, "diff", "--raw", "-z", *options, revision, "--", patterns=patterns, index=index)
     changed = {name: set(raw[1:].split()[:2]) for raw, name in zip(entries[::2], entries[1::2], strict=True)}
     if not options and not patterns:
@@ -43,15 +44,16 @@ def list_changed_files(top: Path, revision: str, *options: str, patterns: Sequen
 
 
 @contextmanager
-def _unmarked_index(top: Path, assumed: Sequence[str], skipped: Sequence[str]) -> Iterator[Path | None]:
+def _unmarked_index(top: Path, marked: Sequence[str]) -> Iterator[Path | None]:
     """Yield a copy of the index without the marks that keep Git from looking at some files, if there are any."""
-    if not assumed and not skipped:
+    if not marked:
         yield None
         return
     with temporary_folder() as folder:
         index, own = folder / "index", top / git(top, "rev-parse", "--git-path", "index")[0]
         with copying_from_git("the index", folder):
             shutil.copy2(own, index)  # Git compares its time with those of the files
-            for option, names in (("--no-assume-unchanged", assumed), ("--no-skip-worktree", skipped)):
-                git(top, "update-index", option, "-z", "--stdin", given=os.fsencode("\0".join(names)), index=index)
+            # A new entry has no size or time, so Git reads the file. Those of a marked entry cannot be trusted: Git
+            # does not notice an edit of the same size in the second in which it recorded them.
+            git(top, "update-index", "-z", "--index-info", given=os.fsencode("\0".join(marked)), index=index)
         yield index

@@ -81,6 +81,21 @@ def test_a_mark_inside_a_submodule_hides_no_change(folder):
     assert list(list_changed_files(folder, "HEAD")) == ["lib"]
 
 
+@pytest.mark.parametrize("mark", ["--assume-unchanged", "--skip-worktree"])
+def test_a_marked_file_is_read_even_if_its_size_and_time_are_the_same(folder, mark):
+    file, long_ago = Path("room.py"), (1e9, 1e9)
+    git(folder, "init", "-b", "main")
+    file.write_text(MODEL)
+    os.utime(file, long_ago)
+    commit()
+    git(folder, "update-index", mark, "room.py")
+    edit(*WEAKEN, file="room.py")
+    os.utime(file, long_ago)
+    assert list(list_changed_files(folder, "HEAD")) == ["room.py"]
+    file.write_text(MODEL)
+    assert list_changed_files(folder, "HEAD") == {}
+
+
 def test_a_hook_in_a_linked_worktree_reads_the_history_of_a_trace(quorate, folder, monkeypatch):
     save_and_fix(quorate, MODEL, BUG)
     hook = folder / ".git/hooks/pre-commit"
