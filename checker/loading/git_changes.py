@@ -20,12 +20,13 @@ def list_changed_files(top: Path, revision: str, *options: str, patterns: Sequen
 
     `options` of `git diff` and `patterns` select among them. Raises: `GitError`, `MachineFailure`.
     """
+    is_sparse = _is_sparse_checkout(top)
     marked, submodules = [], []
     for line in git(top, "ls-files", "-z", "-v", "--stage"):
         tag, _, entry = line.partition(" ")
         mode, name = entry.partition(" ")[0], entry.partition("\t")[2]
         if tag.upper() == "S":
-            if os.path.lexists(top / name):  # a sparse checkout has not deleted the others
+            if not is_sparse or os.path.lexists(top / name):  # a sparse checkout has not deleted the others
                 marked.append(entry)
         elif tag.islower():
             marked.append(entry)
@@ -43,6 +44,16 @@ def list_changed_files(top: Path, revision: str, *options: str, patterns: Sequen
     return changed
 
 
+def _is_sparse_checkout(top: Path) -> bool:
+    is_enabled = git(top, "config", "--type=bool", "--default=false", "core.sparseCheckout") == ["true"]
+    return is_enabled and _find_own_file(top, "info/sparse-checkout").exists()
+
+
+def _find_own_file(top: Path, name: str) -> Path:
+    """Return the path of one of Git's files, which a linked working tree keeps elsewhere."""
+    return top / git(top, "rev-parse", "--git-path", name)[0]
+
+
 @contextmanager
 def _unmarked_index(top: Path, marked: Sequence[str]) -> Iterator[Path | None]:
     """Yield a copy of the index without the marks that keep Git from looking at some files, if there are any."""
@@ -50,7 +61,7 @@ def _unmarked_index(top: Path, marked: Sequence[str]) -> Iterator[Path | None]:
         yield None
         return
     with temporary_folder() as folder:
-        index, own = folder / "index", top / git(top, "rev-parse", "--git-path", "index")[0]
+        index, own = folder / "index", _find_own_file(top, "index")
         with copying_from_git("the index", folder):
             shutil.copy2(own, index)  # Git compares its time with those of the files
             # A new entry has no size or time, so Git reads the file. Those of a marked entry cannot be trusted: Git

@@ -83,10 +83,12 @@ def test_a_file_that_git_is_told_not_to_look_at_selects_its_check(folder, mark):
     assert is_selected(folder)
 
 
-def test_a_file_outside_a_sparse_checkout_is_not_deleted(folder):
+def test_a_missing_file_is_deleted_unless_the_checkout_is_sparse(folder):
     commit(folder)
     git(folder, "update-index", "--skip-worktree", "rules_v1.py")
     (folder / "rules_v1.py").unlink()
+    assert is_selected(folder)
+    git(folder, "sparse-checkout", "set", "--no-cone", "/*", "!/rules_v1.py")
     assert not is_selected(folder)
 
 
