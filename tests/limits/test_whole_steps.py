@@ -49,6 +49,24 @@ def test_a_default_check_is_open_only_for_a_step_beyond_any_room(step, verdict, 
     assert check_for(model(), threads=1).verdict == verdict
 
 
+@pytest.mark.slow
+def test_a_step_beyond_any_room_is_open_even_if_only_higher_bounds_reach_it(build):
+    on_third_day = add(
+        "days: int = search_bound(2)",
+        'day: Annotated[int, Range(0, "days")] = shared(0)',
+        "@action",
+        "def wait(self) -> None:",
+        "    self.day += 1",
+        "@action",
+        "def hold_fair(self) -> None:",
+        "    require(self.day == 3)",
+        "    self.parked += 1_000_000",
+    )
+    result = check(build(CAR_PARK, CORRECT, on_third_day)(spaces=2), threads=1)
+    assert (result.verdict, result.exceeded) == ("inconclusive", ())
+    assert "more than 256" in result.reason
+
+
 def test_a_step_beyond_any_room_is_no_pass(build):
     result = exactly(build(CAR_PARK, WIDE, ("+= 1", "+= 1000"))())
     assert (result.verdict, result.exceeded) == ("inconclusive", ())

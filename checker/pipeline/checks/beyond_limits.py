@@ -6,7 +6,7 @@ keeps every parameter, and gives only the types more room. It does the same for 
 Each bound that has pruned a step ends in one of three ways: with a violation, with a warning, or on the `beyond` line.
 That line needs a finished search with enough room for every such step.
 
-The excess is an ordinary bound. It starts at 1, and rises until it suffices for every step from a state within the
+The excess is a bound that no search lowers. It rises from 1 until it suffices for every step from a state within the
 declared types. A counter can go on past any excess, so several such steps get only a short search, with `FAR_EXCESS`.
 The warning `undeclared-limit` means that the search did not finish, that a step stays pruned, or that a run fails which
 may rest on the room alone. In the last two cases no more work would help, and the result is inconclusive.
@@ -270,16 +270,8 @@ class _Repetition:
             tight = self._list_tight(names, confined) - self._capacities
             if not tight:
                 return _Search(near if room == ROOMS[0] else self._run(amounts, self._plan_request()))
-        if self._is_automatic and not self._exceeds_room(amounts, near.result):
-            return _Search(near, tight, "some searches had too little room for a step, which stays unchecked there")
         reason = f"a step exceeds it by more than {ROOMS[-1]}, and stays unchecked"
         return _Search(near, tight, reason, lacks_room=True)
-
-    def _exceeds_room(self, amounts: Mapping[str, int], near: SearchResult) -> bool:
-        """Return whether a short search has a step that needs more room. Automatic bounds also try less of it."""
-        request = replace(self._plan_safety(near), bounds=BoundsMode.FIXED, seconds=None)
-        request = replace(request, max_states=None, state_limit=FAR_STATES)
-        return bool(self._list_tight(amounts, self._run(amounts, request, is_confined=True).result))
 
     def _conclude(self, names: set[str], search: _Search) -> None:
         first = self._log.result

@@ -13,6 +13,7 @@ from functools import partial, reduce
 from random import Random
 
 from ....models.language import ModelError
+from ....models.language.excess import excess_of
 from ....models.language.parameter_constraints import add_tied_bounds
 from ....models.language.parameters import source_parameters, without_derived
 from ....models.language.protocol import explicit_parameters
@@ -178,8 +179,10 @@ def _kept(bounds: Bounds, names: Collection[str]) -> Collection[str]:
     """Return the parameters that must not be lowered."""
     if not bounds.grows:  # a start state may need the initial bounds, just as it needs the initial processes
         return names
+    # Less room beyond a limit would prune the very steps that the room is for.
+    excesses = {excess for _, excess in excess_of(type(bounds.protocol)).parameters}
     # A lower value of any other parameter would be a design that the user did not write.
-    return explicit_parameters(bounds.protocol) | (set(names) - bounds.only_pruning)
+    return explicit_parameters(bounds.protocol) | excesses | (set(names) - bounds.only_pruning)
 
 
 def add_capacity(bounds: Bounds, current: Parameters) -> Parameters:
