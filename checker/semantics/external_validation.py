@@ -1,4 +1,4 @@
-"""What a protocol of external processes must declare, and what it cannot have."""
+"""Validate a protocol of external processes: it needs one implementation, and may use only supported features."""
 
 from __future__ import annotations
 
