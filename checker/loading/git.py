@@ -58,20 +58,28 @@ class GitError(Exception):
 
 
 def git(
-    folder: Path, command: str, *words: str, patterns: Sequence[str] = (), given: bytes = b"", index: Path | None = None
+    folder: Path,
+    command: str,
+    *words: str,
+    patterns: Sequence[str] = (),
+    given: bytes = b"",
+    index: Path | None = None,
+    settings: Sequence[str] = (),
 ) -> Sequence[str]:
     """Run a command in `folder`, and return its output split at NULs with `-z`, or else at newlines.
 
     The paths among `words` are literal, unless `patterns` follow them. `given` is the input, and `index` is used in
-    place of the repository's own. Raises: `GitError` if Git fails or is not installed; `MachineFailure`.
+    place of the repository's own. `settings` are for this call only.
+
+    Raises: `GitError` if Git fails or is not installed; `MachineFailure`.
     """
     variables = {name: value for name, value in os.environ.items() if name not in _DROPPED_VARIABLES}
     variables |= {**_VARIABLES, "GIT_LITERAL_PATHSPECS": "0" if patterns else "1"}
-    settings = list(_SETTINGS)
+    applied = [*_SETTINGS, *settings]
     if index:
         variables["GIT_INDEX_FILE"] = str(index)
-        settings += _OWN_INDEX_SETTINGS
-    line = ["git", "-C", str(folder), *(word for setting in settings for word in ("-c", setting))]
+        applied += _OWN_INDEX_SETTINGS
+    line = ["git", "-C", str(folder), *(word for setting in applied for word in ("-c", setting))]
     line += [command, *_OPTIONS.get(command, ()), *words, *patterns]
     what, advice = f"cannot run git {command} in {folder}", "check the disk, the memory and the limits of this machine"
     try:

@@ -14,6 +14,9 @@ from pathlib import Path
 from .git import SUBMODULE, GitError, git
 from .git_failures import copying_from_git, temporary_folder
 
+# Git would skip a path such as `git~1/model.py`, and keep its mark. No file is ever written from the copy of the index.
+_ANY_PATH = ("core.protectNTFS=false", "core.protectHFS=false")
+
 
 def list_changed_files(top: Path, revision: str, *options: str, patterns: Sequence[str] = ()) -> dict[str, set[str]]:
     """Return the files and submodules of the working tree that differ from a revision, with their old and new modes.
@@ -66,5 +69,6 @@ def _unmarked_index(top: Path, marked: Sequence[str]) -> Iterator[Path | None]:
             shutil.copy2(own, index)  # Git compares its time with those of the files
             # A new entry has no size or time, so Git reads the file. Those of a marked entry cannot be trusted: Git
             # does not notice an edit of the same size in the second in which it recorded them.
-            git(top, "update-index", "-z", "--index-info", given=os.fsencode("\0".join(marked)), index=index)
+            entries = os.fsencode("\0".join(marked))
+            git(top, "update-index", "-z", "--index-info", given=entries, index=index, settings=_ANY_PATH)
         yield index

@@ -96,6 +96,19 @@ def test_a_marked_file_is_read_even_if_its_size_and_time_are_the_same(folder, ma
     assert list_changed_files(folder, "HEAD") == {}
 
 
+@pytest.mark.parametrize("mark", ["--assume-unchanged", "--skip-worktree"])
+def test_a_marked_file_is_read_even_if_git_would_not_add_its_path(folder, mark):
+    name, any_path = "git~1/room.py", ("-c", "core.protectNTFS=false")
+    git(folder, "init", "-b", "main")
+    Path(name).parent.mkdir()
+    Path(name).write_text(MODEL)
+    for words in (("add", name), ("commit", "-m", "Add the model"), ("update-index", mark, name)):
+        git(folder, *any_path, *words)
+    assert list_changed_files(folder, "HEAD") == {}
+    edit(*WEAKEN, file=name)
+    assert list(list_changed_files(folder, "HEAD")) == [name]
+
+
 def test_a_hook_in_a_linked_worktree_reads_the_history_of_a_trace(quorate, folder, monkeypatch):
     save_and_fix(quorate, MODEL, BUG)
     hook = folder / ".git/hooks/pre-commit"
