@@ -92,6 +92,18 @@ def test_a_missing_file_is_deleted_unless_the_checkout_is_sparse(folder):
     assert not is_selected(folder)
 
 
+@pytest.mark.parametrize("pattern", ["/*", "!/rules_v1/"], ids=["deleted", "left-out"])
+def test_a_sparse_checkout_without_a_module_selects_the_checks_that_import_its_name(folder, pattern):
+    package = folder / "rules_v1/__init__.py"
+    package.parent.mkdir()
+    package.write_text("LIMIT = 30\n")
+    commit(folder, "from rules_v1 import LIMIT")
+    git(folder, "sparse-checkout", "set", "--no-cone", "/*", pattern)
+    git(folder, "update-index", "--skip-worktree", "rules_v1/__init__.py")
+    package.unlink(missing_ok=True)
+    assert is_selected(folder)  # the import now finds rules_v1.py
+
+
 def test_a_file_that_is_only_touched_selects_nothing(folder):
     commit(folder)
     os.utime(folder / "counter.py", (1, 1))

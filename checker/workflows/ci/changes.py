@@ -44,11 +44,18 @@ def changed_since(revision: str, configuration: Configuration) -> list[Configure
         or any(map(_may_pin_quorate, changed))
         or changed_pins
     )
-    return [
-        entry
-        for entry in configuration.entries
-        if affects_all or (inputs := known_inputs(entry)) is None or not inputs <= unchanged
-    ]
+    if affects_all:
+        return list(configuration.entries)
+    # What a sparse checkout lacks does not count as deleted, but it can redirect an import of its name too.
+    absent = {_name_module(file) for file in unchanged if file.suffix in {".py", ""} and not file.exists()}
+
+    def may_differ(entry: ConfiguredCheck) -> bool:
+        inputs = known_inputs(entry)
+        if inputs is None or not inputs <= unchanged:
+            return True
+        return any(absent.intersection(file.with_suffix("").parts) for file in inputs)
+
+    return list(filter(may_differ, configuration.entries))
 
 
 def find_merge_base(top: Path, revision: str) -> str:
@@ -63,6 +70,10 @@ def find_merge_base(top: Path, revision: str) -> str:
             because=str(refused) or "the revision and this branch have no commit in common",
             instead=refused.advice or advice,
         ) from refused
+
+
+def _name_module(file: Path) -> str:
+    return file.parent.name if file.name == "__init__.py" else file.stem
 
 
 def _may_pin_quorate(file: Path) -> bool:
