@@ -37,12 +37,13 @@ def browser() -> Iterator[Browser]:
     """Launch Chromium. If it is missing, skip the test, or fail in CI."""
     require_package("playwright")
     require_package("axe_playwright_python")
-    from playwright.sync_api import sync_playwright
+    from playwright import sync_api
 
     found = shutil.which("chromium") or shutil.which("google-chrome")
     if found is None:
         give_up("Chromium is not on the PATH: run .ci/tools")
-    with sync_playwright() as playwright:
+    sync_api.expect.set_options(timeout=60_000)  # a busy machine can need more than the default of 5 seconds
+    with sync_api.sync_playwright() as playwright:
         yield playwright.chromium.launch(executable_path=found)
 
 
@@ -66,6 +67,16 @@ def show(page: Page, path: Path, text: str, address: str = "") -> None:
     """Write a page to a file and open it."""
     path.write_text(text, encoding="utf-8")
     page.goto(f"{path.as_uri()}{address}")
+
+
+def wait_for_address(page: Page) -> str:
+    """Return the address that the page has set, once the browser knows it too.
+
+    Until then, `page.url`, a reload and the back button use the previous address.
+    """
+    address = page.evaluate("location.href")
+    expect(page).to_have_url(address)
+    return address
 
 
 def is_in_view(page: Page, selector: str) -> bool:

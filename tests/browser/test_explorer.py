@@ -14,7 +14,18 @@ from quorate.traces import read_header
 
 from ..explorer.toys import Game
 from ..support.explorer import serve
-from .conftest import LAPTOP, PHONE, copy, download, expect, find_accessibility_issues, list_hidden, paste, windows
+from .conftest import (
+    LAPTOP,
+    PHONE,
+    copy,
+    download,
+    expect,
+    find_accessibility_issues,
+    list_hidden,
+    paste,
+    wait_for_address,
+    windows,
+)
 
 HOSTILE = "</script><img src=x onerror=alert(1)>"
 
@@ -58,7 +69,8 @@ def hold(server, monkeypatch):
 
 
 def expect_step(page, text):
-    expect(page.locator("#step")).to_contain_text(f"Step {text}:", timeout=60_000)
+    expect(page.locator("#step")).to_contain_text(f"Step {text}:")
+    wait_for_address(page)
 
 
 def open_walk(page, server, walk):
@@ -71,7 +83,7 @@ def test_steps_go_forward_and_back(page, raft):
     page.keyboard.press("Enter")
     expect(page.locator("#step")).to_have_text("Step 1 of 1: servers[0] timeout() [initialise]")
     expect(page.locator("#enabled")).to_be_focused()
-    assert page.url == f"{raft.address}#walk=0.0"
+    assert wait_for_address(page) == f"{raft.address}#walk=0.0"
     page.keyboard.press("m")
     expect_step(page, "2 of 2")
     page.keyboard.press("b")

@@ -23,6 +23,7 @@ from .conftest import (
     list_hidden,
     paste,
     show,
+    wait_for_address,
     windows,
 )
 
@@ -135,9 +136,10 @@ def test_each_violation_links_to_its_trace(page, tmp_path):
     for number in range(links.count()):
         name = links.nth(number).locator("xpath=ancestor::li//h2").text_content()
         links.nth(number).click()
+        expect(page.locator("#viewer")).to_be_visible()
         expect(page.locator("#model")).to_contain_text(name)
         page.keyboard.press("End")
-        assert f"trace={number}&step=" in page.url
+        assert f"trace={number}&step=" in wait_for_address(page)
         page.go_back()
 
 

@@ -26,6 +26,7 @@ from .conftest import (
     is_in_view,
     list_hidden,
     show,
+    wait_for_address,
     windows,
 )
 
@@ -103,7 +104,7 @@ def test_the_address_has_the_step(page, open_trace, raft):
     open_trace(raft, "#step=2")
     assert selected(page) == 2
     page.keyboard.press("k")
-    assert page.url.endswith("#step=1")
+    assert wait_for_address(page).endswith("#step=1")
     for text, number in (("3", 3), ("2.5", 2), ("99", 7), ("x", 0)):
         page.evaluate(f"location.hash = 'step={text}'")
         expect(page.locator("#step")).to_contain_text(f"Step {number} of")
@@ -211,6 +212,7 @@ def test_a_stall_links_to_its_attempt_to_recover(page, open_trace, stall):
     page.click("#link")
     expect(page.locator("#step")).to_contain_text(f"Step 0 of {stall.attempt.length}")
     page.keyboard.press("End")
+    wait_for_address(page)
     page.reload()
     assert (selected(page), is_in_view(page, ".chosen")) == (stall.attempt.length, True)
     page.click("#link")
