@@ -76,6 +76,11 @@ class ModuleScope:
         self._proofs: ProofRegistry = {}
 
     @property
+    def names(self) -> list[str]:
+        """The names under which the modules were imported."""
+        return list(self._modules)
+
+    @property
     def files(self) -> list[Path]:
         """The source files that the model depends on."""
         return [Path(file) for module in self._modules.values() if (file := getattr(module, "__file__", None))]

@@ -29,6 +29,16 @@ def commit(folder, source="", model="counter.py"):
     git(folder, "commit", "-m", "Add a model")
 
 
+def write(folder, *names):
+    for name in names:
+        (folder / name).parent.mkdir(parents=True, exist_ok=True)
+        (folder / name).touch()
+
+
+def leave_out(folder, pattern):
+    git(folder, "sparse-checkout", "set", "--no-cone", "/*", f"!{pattern}")
+
+
 def is_selected(folder):
     with mock.patch.dict(os.environ, UNUSUAL_GIT):
         return bool(changed_since("HEAD", load_configuration(folder)))
@@ -102,6 +112,76 @@ def test_a_sparse_checkout_without_a_module_selects_the_checks_that_import_its_n
     git(folder, "update-index", "--skip-worktree", "rules_v1/__init__.py")
     package.unlink(missing_ok=True)
     assert is_selected(folder)  # the import now finds rules_v1.py
+
+
+@pytest.mark.parametrize(
+    ("name", "is_needed"),
+    [
+        ("rules_v1.so", True),
+        ("__init__.py", True),
+        ("web/rules_v1.py", False),
+        ("web/__init__.py", False),
+        ("debian/rules_v1", False),
+        ("rules_v1/README.md", False),
+    ],
+)
+def test_a_left_out_file_counts_only_where_an_import_looks(folder, name, is_needed):
+    write(folder, name)
+    commit(folder, "from rules_v1 import LIMIT")
+    leave_out(folder, f"/{name}")
+    assert is_selected(folder) == is_needed
+
+
+@pytest.mark.parametrize(
+    ("links", "package"),
+    [({"rules.py": "rules_v1.py"}, "rules"), ({"rules.py": "rules_v1.py", "rules": "library"}, "library")],
+    ids=["fallback", "package"],
+)
+def test_a_link_does_not_hide_a_left_out_package(folder, links, package):
+    write(folder, f"{package}/__init__.py", f"{package}/README.md")
+    for name, target in links.items():
+        (folder / name).symlink_to(target)
+    commit(folder, "import rules")
+    assert not is_selected(folder)
+    leave_out(folder, f"/{package}/__init__.py")
+    assert is_selected(folder)
+
+
+@pytest.mark.parametrize(("name", "is_needed"), [("rules_v1", True), ("on_path", True), ("unrelated", False)])
+def test_an_empty_submodule_counts_where_an_import_looks(folder, monkeypatch, name, is_needed):
+    commit(folder, "import rules_v1")
+    (folder / name).mkdir()
+    git(folder, "update-index", "--add", "--cacheinfo", f"160000,{'1' * 40},{name}")
+    git(folder, "commit", "-m", "Add a submodule")
+    monkeypatch.syspath_prepend(folder / "on_path")
+    assert is_selected(folder) == is_needed
+
+
+@pytest.mark.parametrize("statement", ["from . import site", "from .site import LIMIT", "from settings import site"])
+def test_an_optional_import_that_fails_selects_its_check(folder, statement):
+    write(folder, "settings/__init__.py", "settings/site.py")
+    (folder / "settings/__init__.py").write_text(f"try:\n    {statement}\nexcept ImportError:\n    site = None\n")
+    commit(folder, "import settings")
+    (folder / "settings/site.py").write_text("import not_installed\n")
+    assert is_selected(folder)
+
+
+@pytest.mark.parametrize("change", ["edited", "deleted", "left out", "untracked"])
+def test_the_record_of_stops_selects_its_check(folder, change):
+    name = "traces/counter/.stops"
+    write(folder, name)
+    if change == "untracked":
+        (folder / ".gitignore").write_text(".stops\n")
+    commit(folder)
+    assert is_selected(folder) == (change == "untracked")
+    match change:
+        case "edited":
+            (folder / name).write_text("<<<<<<< HEAD\n")
+        case "deleted":
+            git(folder, "rm", name)
+        case "left out":
+            leave_out(folder, name)
+    assert is_selected(folder)
 
 
 def test_a_file_that_is_only_touched_selects_nothing(folder):

@@ -10,7 +10,7 @@ from ...loading.git import SUBMODULE, SYMLINK, GitError, git
 from ...loading.git_changes import list_changed_files
 from ...loading.git_failures import reading_repository
 from .configuration import Configuration, find_repository
-from .dependencies import known_inputs
+from .dependencies import known_inputs, possible_inputs
 from .entry import ConfiguredCheck
 from .installation import source_folder
 
@@ -46,14 +46,14 @@ def changed_since(revision: str, configuration: Configuration) -> list[Configure
     )
     if affects_all:
         return list(configuration.entries)
-    # What a sparse checkout lacks does not count as deleted, but it can redirect an import of its name too.
-    absent = {_name_module(file) for file in unchanged if file.suffix in {".py", ""} and not file.exists()}
+    # Git reports neither what a sparse checkout leaves out, nor what a submodule lacks.
+    doubtful = changed | {path for path in unchanged if not path.is_file()}
 
     def may_differ(entry: ConfiguredCheck) -> bool:
         inputs = known_inputs(entry)
         if inputs is None or not inputs <= unchanged:
             return True
-        return any(absent.intersection(file.with_suffix("").parts) for file in inputs)
+        return any(doubtful.intersection((file, *file.parents)) for file in possible_inputs(entry))
 
     return list(filter(may_differ, configuration.entries))
 
@@ -70,10 +70,6 @@ def find_merge_base(top: Path, revision: str) -> str:
             because=str(refused) or "the revision and this branch have no commit in common",
             instead=refused.advice or advice,
         ) from refused
-
-
-def _name_module(file: Path) -> str:
-    return file.parent.name if file.name == "__init__.py" else file.stem
 
 
 def _may_pin_quorate(file: Path) -> bool:

@@ -5,12 +5,16 @@ from __future__ import annotations
 import ast
 import re
 import sys
+from importlib.machinery import all_suffixes
+from itertools import product
 from pathlib import Path
 
 from ....models.language import ModelError
 from ....models.language.external import is_external
+from ...loading.importing import find_import_folder
 from ...loading.model import is_bundled
 from .entry import ConfiguredCheck
+from .stops import FILE_NAME
 
 _PURE_MODULES = re.compile(
     r"(__future__|abc|collections|dataclasses|enum|functools|itertools|math|operator|typing"
@@ -43,6 +47,18 @@ def known_inputs(entry: ConfiguredCheck) -> set[Path] | None:
     return sources if is_local and is_pure else None
 
 
+def possible_inputs(entry: ConfiguredCheck) -> set[Path]:
+    """Return the files that a loaded check may read if they exist. Without one, an import can fall to another file."""
+    models = (entry.asked.model, *entry.asked.candidates)
+    folders = {entry.folder, *map(find_import_folder, models), *map(Path, sys.path)}
+    stems = {"__init__"}  # it decides the folder from which a model imports
+    for name in entry.imported.names:
+        stem = name.replace(".", "/")
+        stems |= {stem, f"{stem}/__init__"}
+    modules = [folder / f"{stem}{suffix}" for folder, stem, suffix in product(folders, stems, all_suffixes())]
+    return {file.resolve() for file in (*modules, entry.traces / FILE_NAME)}
+
+
 def _is_pure(node: ast.AST, sources: set[Path]) -> bool:
     match node:
         case ast.Name(id=name):
@@ -51,8 +67,8 @@ def _is_pure(node: ast.AST, sources: set[Path]) -> bool:
             return all(_is_known(alias.name, sources) for alias in aliases)
         case ast.ImportFrom(level=0, module=str(module), names=aliases):
             return _is_known(module, sources) or all(_is_known(f"{module}.{alias.name}", sources) for alias in aliases)
-        case ast.FunctionDef():
-            # An import in a function may not have run yet, so its file may be missing from the sources.
+        case ast.FunctionDef() | ast.AsyncFunctionDef() | ast.Try() | ast.TryStar() | ast.With():
+            # Such an import may not have run yet, or may have failed, so its file may be missing from the sources.
             return not any(isinstance(inner, ast.ImportFrom) for inner in ast.walk(node))
     return True
 

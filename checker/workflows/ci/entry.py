@@ -19,6 +19,7 @@ from ...pipeline.planning.commands import to_arguments
 from ...pipeline.planning.plan import choose_bounds
 from ...pipeline.proving.request import ProofRequest
 from ...pipeline.requests.request import BoundsMode, CheckRequest
+from .stops import FILE_NAME
 from .values import PROOF_KEYS
 
 _KEY_BY_ERROR_CODE = {
@@ -117,7 +118,8 @@ class ConfiguredCheck:
         """Return the files that the verdict depends on, except the configuration. Raises: as `protocol`."""
         self.protocol()
         start = [Path(re.sub(r":\d+$", "", self.start))] if self.start else []
-        return {file.resolve() for file in (*start, *self.imported.files, *self.traces.glob("*.json"))}
+        saved = [*self.traces.glob("*.json"), *self.traces.glob(FILE_NAME)]
+        return {file.resolve() for file in (*start, *self.imported.files, *saved)}
 
     def locate(self, error: ModelError) -> ModelError:
         """Point an error that has no location to the configuration key that caused it."""
