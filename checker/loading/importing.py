@@ -8,7 +8,7 @@ import importlib.util
 import os
 import re
 import sys
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Mapping
 from contextlib import contextmanager, redirect_stdout, suppress
 from contextvars import ContextVar
 from pathlib import Path
@@ -28,6 +28,9 @@ _FILE_MODULE_PREFIX = "quorate_file_"
 _ROOT = Path(models.__file__ or "").resolve().parents[1]
 
 _is_in_scope = ContextVar("is_in_scope", default=False)
+
+_earlier_modules = ContextVar("earlier_modules", default=sys.modules)
+"""The modules that were there before the current load began."""
 
 
 def import_module(name: str) -> ModuleType:
@@ -50,17 +53,21 @@ def shared_imports() -> Iterator[None]:
 
     A `ModuleScope` extends that to all its blocks, since its other modules may hold the classes of the first import.
     """
-    if _is_in_scope.get():
-        yield
-        return
     before = dict(sys.modules)
+    token = _earlier_modules.set(before)
     try:
         yield
     finally:
-        for name in [name for name, module in sys.modules.items() if module is not before.get(name)]:
-            if _is_alias(name, sys.modules[name]):
-                del sys.modules[name]
-                sys.modules.update({name: before[name]} if name in before else {})
+        _earlier_modules.reset(token)
+        if not _is_in_scope.get():
+            _remove_aliases(before)
+
+
+def _remove_aliases(before: Mapping[str, ModuleType]) -> None:
+    for name in [name for name, module in sys.modules.items() if module is not before.get(name)]:
+        if _is_alias(name, sys.modules[name]):
+            del sys.modules[name]
+            sys.modules.update({name: before[name]} if name in before else {})
 
 
 def _is_alias(name: str, module: ModuleType) -> bool:
@@ -77,8 +84,8 @@ class ModuleScope:
 
     @property
     def names(self) -> list[str]:
-        """The names under which the modules were imported."""
-        return list(self._modules)
+        """The names that imports have looked up on the import path."""
+        return [name for name, module in self._modules.items() if _FILE_MODULE_PREFIX not in module.__name__]
 
     @property
     def files(self) -> list[Path]:
@@ -186,6 +193,8 @@ def _import_standalone(path: Path, stem: str, package: str) -> ModuleType:
     known = sys.modules.get(stem)
     if known is not None and getattr(known, "__file__", None) == str(path.resolve()):
         return known
+    if package:
+        importlib.import_module(package)  # pickle finds the file's classes through it
     # A dot in a module name would separate packages.
     name = _unique_name(f"{package and package + '.'}{_FILE_MODULE_PREFIX}{stem.replace('.', '_')}")
     spec = importlib.util.spec_from_file_location(name, path, loader=SourceOnlyLoader(name, str(path.absolute())))
@@ -197,10 +206,14 @@ def _import_standalone(path: Path, stem: str, package: str) -> ModuleType:
     except BaseException:
         del sys.modules[name]
         raise
-    # An earlier load may have left a plain import of the same name from another folder.
-    if known is None or (known.__name__ == stem and is_user_module(known) and _is_elsewhere(known, path)):
+    if known is None or (_is_left_over(stem, known) and _is_elsewhere(known, path)):
         sys.modules[stem] = module
     return module
+
+
+def _is_left_over(name: str, module: ModuleType) -> bool:
+    """Return whether a module is a plain import of the user's that an earlier load has left."""
+    return module is _earlier_modules.get().get(name) and module.__name__ == name and is_user_module(module)
 
 
 def _is_elsewhere(module: ModuleType, path: Path) -> bool:
