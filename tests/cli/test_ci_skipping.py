@@ -184,6 +184,62 @@ def test_the_record_of_stops_selects_its_check(folder, change):
     assert is_selected(folder)
 
 
+def test_an_optional_import_selects_its_check_if_its_fallback_has_the_same_name(folder):
+    write(folder, "limits/__init__.py", "defaults/limits.py")
+    commit(folder, "try:\n    import limits\nexcept ImportError:\n    import defaults.limits")
+    (folder / "limits/__init__.py").write_text("import not_installed\n")
+    assert is_selected(folder)
+
+
+@pytest.mark.parametrize("ignored", ["", "rules.py", "current"])
+def test_each_link_on_the_way_to_an_input_must_be_tracked(folder, ignored):
+    write(folder, "profiles/rules.py")
+    (folder / "current").symlink_to("profiles")
+    (folder / "rules.py").symlink_to("current/rules.py")
+    (folder / ".gitignore").write_text(f"/{ignored}\n" if ignored else "")
+    commit(folder, "import rules")
+    assert is_selected(folder) == bool(ignored)
+
+
+def test_a_trace_whose_target_is_left_out_selects_its_check(folder):
+    write(folder, "shared/run.json")
+    (folder / "traces/counter").mkdir(parents=True)
+    (folder / "traces/counter/run.json").symlink_to("../../shared/run.json")
+    commit(folder)
+    assert not is_selected(folder)
+    leave_out(folder, "/shared/")
+    assert is_selected(folder)
+
+
+def test_a_left_out_model_with_a_bundled_name_selects_its_check(folder):
+    write(folder, "lease_lock/__init__.py")
+    commit(folder, model="lease_lock:LeaseLock")
+    leave_out(folder, "/lease_lock/")
+    assert is_selected(folder)
+
+
+def test_deleting_a_nearer_configuration_selects_all_checks(folder, monkeypatch):
+    write(folder, "specs/quorate.toml")
+    commit(folder)
+    (folder / "specs/quorate.toml").unlink()
+    assert not is_selected(folder)
+    monkeypatch.chdir("specs")
+    assert is_selected(folder)
+
+
+def test_a_package_with_the_name_of_the_model_file_selects_nothing(folder):
+    write(folder, "counter/__init__.py")
+    commit(folder)
+    (folder / "counter/__init__.py").write_text("VERSION = 2\n")
+    assert not is_selected(folder)
+
+
+def test_an_entry_of_the_import_path_that_is_no_string_is_ignored(folder, monkeypatch):
+    commit(folder)
+    monkeypatch.setattr(sys, "path", [*sys.path, None])
+    assert not is_selected(folder)
+
+
 def test_a_file_that_is_only_touched_selects_nothing(folder):
     commit(folder)
     os.utime(folder / "counter.py", (1, 1))

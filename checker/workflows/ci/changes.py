@@ -9,7 +9,7 @@ from ....models.language.origins import PACKAGE_ROOT
 from ...loading.git import SUBMODULE, SYMLINK, GitError, git
 from ...loading.git_changes import list_changed_files
 from ...loading.git_failures import reading_repository
-from .configuration import Configuration, find_repository
+from .configuration import CONFIG_FILES, Configuration, find_repository
 from .dependencies import known_inputs, possible_inputs
 from .entry import ConfiguredCheck
 from .installation import source_folder
@@ -33,13 +33,15 @@ def changed_since(revision: str, configuration: Configuration) -> list[Configure
         changed_pins = list_changed_files(top, base, "-Gquorate", patterns=PINS)
     changed = {top / name for name in changes}
     unchanged = {top / name for name in tracked} - changed
+    deleted = {file for file in changed if not file.exists()}
     own_source = [folder for folder in (PACKAGE_ROOT, source_folder()) if folder]
     affects_all = (
         configuration.file.resolve() not in unchanged
+        or any(file.name in CONFIG_FILES and Path.cwd().is_relative_to(file.parent) for file in deleted)
         # A link or a deleted module can redirect an import to a file that has not changed.
         or any(modes & {SYMLINK, SUBMODULE} for modes in changes.values())
         or any((top / name).is_symlink() for name in others)
-        or any(file.suffix == ".py" and not file.exists() for file in changed)
+        or any(file.suffix == ".py" for file in deleted)
         or any(file.is_relative_to(folder) for file in changed for folder in own_source)
         or any(map(_may_pin_quorate, changed))
         or changed_pins

@@ -5,12 +5,14 @@ from __future__ import annotations
 import ast
 import re
 import sys
+from collections.abc import Iterator
 from importlib.machinery import all_suffixes
 from itertools import product
 from pathlib import Path
 
 from ....models.language import ModelError
 from ....models.language.external import is_external
+from ...loading.bundled import LATER_NAMES
 from ...loading.importing import find_import_folder
 from ...loading.model import is_bundled
 from .entry import ConfiguredCheck
@@ -26,33 +28,46 @@ _IMPURE_NAMES = {"open", "input", "eval", "exec", "__import__", "__builtins__", 
 
 
 def known_inputs(entry: ConfiguredCheck) -> set[Path] | None:
-    """Return the source files and saved traces of a check, or None if its verdict may depend on anything else.
+    """Return the source files and saved traces of a check, and the links that lead to them.
 
-    Installed packages, data files, environment variables and dynamic imports all give None. So does an external node,
-    whose program may be rebuilt from any file.
+    Return None if its verdict may depend on anything else: installed packages, data files, environment variables or
+    dynamic imports. So does an external node, whose program may be rebuilt from any file.
     """
     try:
         if is_external(entry.protocol()):
             return None
-        sources = entry.sources()
+        paths = entry.sources()
         trees = [ast.parse(file.read_bytes()) for file in entry.imported.files]
     except ModelError, OSError, SyntaxError, ValueError:
         return None  # Running the check reports the error.
     names = [
         re.sub(r":\w+$", "", name) for name in (entry.asked.model, *entry.asked.candidates) if not is_bundled(name)
     ]
+    sources = {path.resolve() for path in paths}
     with entry.imported.activate():
         is_local = all(Path(name).resolve() in sources or _is_known(name, sources) for name in names)
         is_pure = all(_is_pure(node, sources) for tree in trees for node in ast.walk(tree))
-    return sources if is_local and is_pure else None
+    if not (is_local and is_pure and all(path.exists() for path in paths)):
+        return None
+    return sources.union(*map(_list_links, (*paths, *map(Path, names))))
+
+
+def _list_links(path: Path) -> Iterator[Path]:
+    """Yield each symbolic link that the system follows to reach a path."""
+    for part in (path, *path.parents):
+        if part.is_symlink() and part.exists():  # a loop of links does not exist
+            yield part.parent.resolve() / part.name
+            yield from _list_links(part.parent / part.readlink())
 
 
 def possible_inputs(entry: ConfiguredCheck) -> set[Path]:
     """Return the files that a loaded check may read if they exist. Without one, an import can fall to another file."""
     models = (entry.asked.model, *entry.asked.candidates)
-    folders = {entry.folder, *map(find_import_folder, models), *map(Path, sys.path)}
+    folders = {entry.folder, *map(find_import_folder, models)}
+    folders |= {Path(folder) for folder in sys.path if isinstance(folder, str)}  # imports ignore other entries
+    replaceable = {model.partition(":")[0] for model in models}.intersection(LATER_NAMES)
     stems = {"__init__"}  # it decides the folder from which a model imports
-    for name in entry.imported.names:
+    for name in (*entry.imported.names, *replaceable):
         stem = name.replace(".", "/")
         stems |= {stem, f"{stem}/__init__"}
     modules = [folder / f"{stem}{suffix}" for folder, stem, suffix in product(folders, stems, all_suffixes())]
@@ -76,8 +91,5 @@ def _is_pure(node: ast.AST, sources: set[Path]) -> bool:
 def _is_known(module: str, sources: set[Path]) -> bool:
     if _PURE_MODULES.match(module):
         return True
-    if module not in sys.modules:
-        # A file named in the configuration is importable by its stem only while the model loads.
-        return any(file.name == f"{module}.py" for file in sources)
-    file = getattr(sys.modules[module], "__file__", None)
+    file = getattr(sys.modules.get(module), "__file__", None)
     return file is not None and Path(file).resolve() in sources

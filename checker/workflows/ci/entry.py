@@ -115,11 +115,11 @@ class ConfiguredCheck:
             return self.asked.protocol()
 
     def sources(self) -> set[Path]:
-        """Return the files that the verdict depends on, except the configuration. Raises: as `protocol`."""
+        """Return the paths that the verdict depends on, except the configuration. Raises: as `protocol`."""
         self.protocol()
         start = [Path(re.sub(r":\d+$", "", self.start))] if self.start else []
         saved = [*self.traces.glob("*.json"), *self.traces.glob(FILE_NAME)]
-        return {file.resolve() for file in (*start, *self.imported.files, *saved)}
+        return {*start, *self.imported.files, *saved}
 
     def locate(self, error: ModelError) -> ModelError:
         """Point an error that has no location to the configuration key that caused it."""
