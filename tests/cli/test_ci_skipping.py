@@ -202,12 +202,12 @@ def test_each_link_on_the_way_to_an_input_must_be_tracked(folder, ignored):
 
 
 def test_a_trace_whose_target_is_left_out_selects_its_check(folder):
-    write(folder, "shared/run.json")
+    write(folder, "archive/run.json")
     (folder / "traces/counter").mkdir(parents=True)
-    (folder / "traces/counter/run.json").symlink_to("../../shared/run.json")
+    (folder / "traces/counter/run.json").symlink_to("../../archive/run.json")
     commit(folder)
     assert not is_selected(folder)
-    leave_out(folder, "/shared/")
+    leave_out(folder, "/archive/")
     assert is_selected(folder)
 
 
