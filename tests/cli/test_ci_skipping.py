@@ -211,13 +211,6 @@ def test_a_trace_whose_target_is_left_out_selects_its_check(folder):
     assert is_selected(folder)
 
 
-def test_a_left_out_model_with_a_bundled_name_selects_its_check(folder):
-    write(folder, "lease_lock/__init__.py")
-    commit(folder, model="lease_lock:LeaseLock")
-    leave_out(folder, "/lease_lock/")
-    assert is_selected(folder)
-
-
 def test_deleting_a_nearer_configuration_selects_all_checks(folder, monkeypatch):
     write(folder, "specs/quorate.toml")
     commit(folder)

@@ -24,7 +24,7 @@ def files(tmp_path, monkeypatch):
     Path("cache.py").write_text(CACHE)
     Path("late.py").write_text(LATE)
     yield
-    for name in ("cache", "late", "lease_lock"):
+    for name in ("cache", "late"):
         sys.modules.pop(name, None)
 
 
@@ -94,11 +94,6 @@ def test_logs_are_rejected_with_the_line_of_a_timer():
     assert result.exit_code == 2
     assert "timed-model" in result.stderr
     assert "cache.py:23" in result.stderr
-
-
-def test_own_module_keeps_the_name_of_a_new_bundled_model():
-    Path("lease_lock.py").write_text(CACHE)
-    assert run("check", "lease_lock:Caching", *SMALL)[0] == 0
 
 
 def test_ci_replays_a_trace_on_a_change_that_imports_another(saved):

@@ -12,7 +12,6 @@ from pathlib import Path
 
 from ....models.language import ModelError
 from ....models.language.external import is_external
-from ...loading.bundled import LATER_NAMES
 from ...loading.importing import find_import_folder
 from ...loading.model import is_bundled
 from .entry import ConfiguredCheck
@@ -65,9 +64,8 @@ def possible_inputs(entry: ConfiguredCheck) -> set[Path]:
     models = (entry.asked.model, *entry.asked.candidates)
     folders = {entry.folder, *map(find_import_folder, models)}
     folders |= {Path(folder) for folder in sys.path if isinstance(folder, str)}  # imports ignore other entries
-    replaceable = {model.partition(":")[0] for model in models}.intersection(LATER_NAMES)
     stems = {"__init__"}  # it decides the folder from which a model imports
-    for name in (*entry.imported.names, *replaceable):
+    for name in entry.imported.names:
         stem = name.replace(".", "/")
         stems |= {stem, f"{stem}/__init__"}
     modules = [folder / f"{stem}{suffix}" for folder, stem, suffix in product(folders, stems, all_suffixes())]
