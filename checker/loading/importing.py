@@ -219,7 +219,12 @@ def _is_left_over(name: str, module: ModuleType) -> bool:
 def _is_elsewhere(module: ModuleType, path: Path) -> bool:
     """Return whether a module is a single file that the current import path no longer provides."""
     folder = Path(getattr(module, "__file__", None) or path).resolve().parent
-    return not hasattr(module, "__path__") and all(Path(entry).resolve() != folder for entry in sys.path)
+    return not hasattr(module, "__path__") and all(entry.resolve() != folder for entry in list_import_path())
+
+
+def list_import_path() -> list[Path]:
+    """Return the folders of `sys.path`. Imports ignore an entry that is no string."""
+    return [Path(entry) for entry in sys.path if isinstance(entry, str)]
 
 
 def _unique_name(name: str) -> str:

@@ -91,3 +91,13 @@ def test_prints_during_import_go_to_stderr(quorate: Quorate, folder: Path) -> No
     result = quorate("check", "chatty.py:Left", "--format", "json")
     assert json.loads(result.stdout)["verdict"] == "holds"
     assert result.stderr == "hello\n"
+
+
+def test_an_entry_of_the_import_path_that_is_no_string_is_ignored(folder, monkeypatch):
+    (folder / "sub").mkdir()
+    (folder / "sub/importing.py").write_text("from twice_named import Counter\n")
+    (folder / "sub/twice_named.py").write_text((folder / "counter.py").read_text())
+    (folder / "twice_named.py").write_text((folder / "several.py").read_text())
+    load("sub/importing.py:Counter")
+    monkeypatch.setattr(sys, "path", [*sys.path, None])
+    assert load("twice_named.py:Left").model.__name__ == "Left"

@@ -12,6 +12,7 @@ from pathlib import Path
 from ....models.language import ModelError
 from ...loading.git import git
 from ...loading.git_failures import copying_from_git, reading_repository, temporary_folder
+from ...loading.importing import list_import_path
 from ...runtime.machine_failure import exposing_machine_failures
 from ..compare.revision_copy import RevisionCopy
 from .changes import find_merge_base
@@ -34,7 +35,7 @@ class BaseTree:
     def entered(self) -> Iterator[None]:
         """Make relative paths, and imports from anywhere in the repository, refer to the copy inside the block."""
         before = list(sys.path)
-        folders = [Path(entry).resolve() for entry in before]
+        folders = [entry.resolve() for entry in list_import_path()]
         copies = [self.copy / path.relative_to(self.top) for path in folders if path.is_relative_to(self.top)]
         # An ignored folder, such as a virtual environment, is a link to the one that is on the path already.
         sys.path[:0] = [str(path) for path in copies if path.resolve() not in folders]

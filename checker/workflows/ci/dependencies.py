@@ -12,7 +12,7 @@ from pathlib import Path
 
 from ....models.language import ModelError
 from ....models.language.external import is_external
-from ...loading.importing import find_import_folder
+from ...loading.importing import find_import_folder, list_import_path
 from ...loading.model import is_bundled
 from .entry import ConfiguredCheck
 from .stops import FILE_NAME
@@ -62,8 +62,7 @@ def _list_links(path: Path) -> Iterator[Path]:
 def possible_inputs(entry: ConfiguredCheck) -> set[Path]:
     """Return the files that a loaded check may read if they exist. Without one, an import can fall to another file."""
     models = (entry.asked.model, *entry.asked.candidates)
-    folders = {entry.folder, *map(find_import_folder, models)}
-    folders |= {Path(folder) for folder in sys.path if isinstance(folder, str)}  # imports ignore other entries
+    folders = {entry.folder, *map(find_import_folder, models), *list_import_path()}
     stems = {"__init__"}  # it decides the folder from which a model imports
     for name in entry.imported.names:
         stem = name.replace(".", "/")
