@@ -28,6 +28,9 @@ FAMILIES = (BLACK_BOX, REFINEMENTS, "byzantine", "paxos", "raft", "registers", "
 EXTENSION_PREFIXES = ("raft.", "zab.", f"{REFINEMENTS}.", f"{BLACK_BOX}.")
 """Families whose members extend one protocol and are listed with its name as a prefix."""
 
+LATER_NAMES = ("committed_log", "lease_lock", "timed_lease")
+"""The names that `module:Class` may have used for a module of the user before they were bundled."""
+
 MUTANT_PREFIX = "mutant:"
 """The prefix of mutant names."""
 

@@ -27,7 +27,8 @@ _FILE_MODULE_PREFIX = "quorate_file_"
 
 _ROOT = Path(models.__file__ or "").resolve().parents[1]
 
-_is_in_scope = ContextVar("is_in_scope", default=False)
+_scope_modules = ContextVar[Mapping[str, ModuleType] | None]("scope_modules", default=None)
+"""The modules of the active `ModuleScope`, if there is one."""
 
 _earlier_modules = ContextVar("earlier_modules", default=sys.modules)
 """The modules that were there before the current load began."""
@@ -59,7 +60,7 @@ def shared_imports() -> Iterator[None]:
         yield
     finally:
         _earlier_modules.reset(token)
-        if not _is_in_scope.get():
+        if _scope_modules.get() is None:
             _remove_aliases(before)
 
 
@@ -108,11 +109,11 @@ class ModuleScope:
         before = dict(sys.modules)
         sys.modules.update(self._modules)
         with scoped_proofs(self._proofs, self._modules):
-            token = _is_in_scope.set(True)
+            token = _scope_modules.set(self._modules)
             try:
                 yield
             finally:
-                _is_in_scope.reset(token)
+                _scope_modules.reset(token)
                 imported = {name: module for name, module in sys.modules.items() if module is not before.get(name)}
                 self._modules |= {name: module for name, module in imported.items() if is_user_module(module)}
                 for name in self._modules:
@@ -137,11 +138,9 @@ def import_file(path: Path) -> ModuleType:
     base, package = _package(path.resolve())
     stem = path.resolve().stem
     with importable_from(base), _convert_import_errors(str(path)):
-        return (
-            _import_from_package(path, f"{package}.{stem}")
-            if package and "." not in stem
-            else _import_standalone(path, stem, package)
-        )
+        if not package or "." in stem:
+            return _import_standalone(path, stem, package)
+        return _import_from_package(path, package if stem == "__init__" else f"{package}.{stem}")
 
 
 def import_with_siblings(path: Path, known: Iterable[str]) -> ModuleType:
@@ -212,7 +211,9 @@ def _import_standalone(path: Path, stem: str, package: str) -> ModuleType:
 
 
 def _is_left_over(name: str, module: ModuleType) -> bool:
-    """Return whether a module is a plain import of the user's that an earlier load has left."""
+    """Return whether a module is a plain import of the user's that the load of another model has left."""
+    if module is (_scope_modules.get() or {}).get(name):
+        return False
     return module is _earlier_modules.get().get(name) and module.__name__ == name and is_user_module(module)
 
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 import importlib
 import re
 import shlex
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from pathlib import Path
 from types import ModuleType
@@ -18,7 +18,6 @@ from ...models.language.refinement import refinements_of
 from ...traces import Recording, recorded_parameters
 from . import bundled
 from .importing import can_import, import_file, import_module, shared_imports
-from .name_clashes import require_unambiguous
 from .parameters import instantiate_model
 from .suggestions import did_you_mean
 
@@ -109,20 +108,12 @@ WITH = " --with "
 """The separator before each candidate change in a model name."""
 
 
-def load(name: str, candidates: Sequence[str] = ()) -> LoadedModel:
+def load(name: str, candidates: Iterable[str] = ()) -> LoadedModel:
     """Load the named protocol and apply candidate changes to its processes. This executes their modules.
 
     Raises: `ModelError` if the name is unknown or ambiguous, an import fails, or a candidate change extends no process
     of the protocol.
     """
-    require_unambiguous(name, candidates)
-    for candidate in candidates:
-        require_unambiguous(candidate)
-    return load_preferring_bundled(name, candidates)
-
-
-def load_preferring_bundled(name: str, candidates: Sequence[str] = ()) -> LoadedModel:
-    """Load a model by the name that it had earlier, whichever files the user has added since."""
     with shared_imports():
         loaded = (
             _load_mutant(name) if name.startswith(bundled.MUTANT_PREFIX) else LoadedModel(name, _load_protocol(name))
@@ -137,9 +128,7 @@ def load_recorded(name: str, candidates: Sequence[str] = ()) -> LoadedModel:
     """Load the model named in a trace file. Raise `ModelError` if that would import user code."""
     model, *recorded = name.split(WITH)
     if is_bundled(model) and (candidates or all(map(bundled.is_qualified, recorded))):
-        for candidate in candidates:
-            require_unambiguous(candidate)
-        return load_preferring_bundled(model, candidates or recorded)
+        return load(model, candidates or recorded)
     raise ModelError(
         "needs-model",
         f"the trace was recorded from {name}, which is not a bundled model",
@@ -157,9 +146,12 @@ def options_for(name: str) -> list[str]:
 
 def is_bundled(name: str) -> bool:
     """Return whether `name` refers to a bundled model."""
-    if bundled.is_qualified(name) or name.startswith(bundled.MUTANT_PREFIX):
+    module, _, class_name = name.partition(":")
+    if bundled.is_qualified(name):
         return True
-    return bundled.canonical(name.partition(":")[0]) in bundled.names()
+    if class_name and bundled.canonical(module) in bundled.LATER_NAMES and can_import(module):
+        return False
+    return name.startswith(bundled.MUTANT_PREFIX) or bundled.canonical(module) in bundled.names()
 
 
 def _load_protocol(name: str) -> type[Protocol]:
@@ -175,7 +167,7 @@ def _import_named(name: str, kind: ClassKind[Any]) -> tuple[ModuleType, str, str
     if where.endswith(".py") or "/" in where:
         return import_file(Path(where)), where, class_name
     known = bundled.names().get(bundled.canonical(where))
-    if known is not None:
+    if known is not None and is_bundled(name):
         return importlib.import_module(known), where, class_name
     if not class_name or not can_import(where):
         raise _unknown_model_error(name) if kind is PROTOCOL else _missing_file_error(name)

@@ -11,7 +11,7 @@ from ...models.language.proofs import with_proofs_defining
 from ...traces import Header, Recording
 from .excess import with_named_excess
 from .importing import can_import
-from .model import WITH, LoadedModel, is_bundled, load_preferring_bundled
+from .model import WITH, LoadedModel, is_bundled, load
 from .parameters import defaults
 
 
@@ -26,8 +26,7 @@ def trace_matches_model(header: Header, loaded: LoadedModel) -> bool:
     if is_bundled(name):
         with suppress(ModelError):
             # An extension that adds parameters counts as a different protocol.
-            recorded = load_preferring_bundled(name).model
-            return bool(_lineage(recorded) & lineage) and header.parameters.keys() <= {*defaults(loaded.model)}
+            return bool(_lineage(load(name).model) & lineage) and header.parameters.keys() <= {*defaults(loaded.model)}
     return not _model_exists(name, loaded)
 
 

@@ -101,3 +101,9 @@ def test_an_entry_of_the_import_path_that_is_no_string_is_ignored(folder, monkey
     load("sub/importing.py:Counter")
     monkeypatch.setattr(sys, "path", [*sys.path, None])
     assert load("twice_named.py:Left").model.__name__ == "Left"
+
+
+def test_the_file_of_a_package_is_imported_as_that_package(folder):
+    (folder / "whole_package").mkdir()
+    (folder / "whole_package/__init__.py").write_text((folder / "counter.py").read_text())
+    assert load("whole_package/__init__.py").model is load("whole_package:Counter").model

@@ -64,9 +64,10 @@ def test_a_change_may_have_the_name_of_a_module_of_its_model(split_model):
 
 def test_such_a_change_does_not_hide_the_module_from_the_inputs(folder, split_model):
     scope = ModuleScope()
-    with scope.activate():
-        load(split_model, ["change/server.py"])
-    assert {folder / "spec/server.py", folder / "change/server.py"} <= set(scope.files)
+    for _ in range(2):  # quorate ci loads a check again for its saved traces
+        with scope.activate():
+            load(split_model, ["change/server.py"])
+        assert {folder / "spec/server.py", folder / "change/server.py"} <= set(scope.files)
 
 
 def test_a_model_with_a_dot_in_its_name_can_be_pickled_in_a_package(folder):

@@ -20,7 +20,7 @@ from ...definitions.model import Definitions
 from ...definitions.parts import digest_of
 from ...loading.bundled import MUTANT_PREFIX
 from ...loading.importing import importable_from
-from ...loading.model import load_preferring_bundled
+from ...loading.model import load
 from ...loading.model_errors import convert_model_errors
 from ...reporting.formats import ChangeReview, NextStep, ReportCase, WeakeningReport
 from ...runtime.cache import caching_on_disk
@@ -220,7 +220,7 @@ def _list_abandoned(old: ConfiguredCheck, new: ConfiguredCheck) -> Iterator[Weak
         if own in (new.asked.model, *new.asked.candidates) or own.startswith(MUTANT_PREFIX):
             continue
         with suppress(ModelError), new.imported.activate(), importable_from(new.folder), convert_model_errors():
-            loaded = load_preferring_bundled(name, candidates).model
+            loaded = load(name, candidates).model
             classes = cluster_classes(loaded).values() if candidates else [loaded]
             if not checked.issuperset(classes):
                 yield Weakening(f"no longer checks {Path(own).as_posix()}, which still exists")
