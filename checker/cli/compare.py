@@ -31,8 +31,8 @@ GRACE_SECONDS = 20.0
 
 
 @click.command("compare", cls=Subcommand)
-@click.argument("base")
-@click.argument("candidate", required=False)
+@click.argument("base", callback=options.parse_model_names)
+@click.argument("candidate", required=False, callback=options.parse_model_names)
 @options.candidates
 @options.size
 @options.parameter

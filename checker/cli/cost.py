@@ -23,7 +23,7 @@ from .quantities import as_counts
 
 
 @click.command("cost", cls=Subcommand)
-@click.argument("models", metavar="MODEL...", nargs=-1, required=True)
+@click.argument("models", metavar="MODEL...", nargs=-1, required=True, callback=options.parse_model_names)
 @options.candidates
 @options.parameter
 @click.option(

@@ -25,7 +25,13 @@ from .request_options import flags
 
 @click.command("follow", cls=Subcommand)
 @click.argument("logs", nargs=-1, required=True, metavar="LOG...")
-@click.option("--model", required=True, metavar="MODEL", help="The model to validate the logs against.")
+@click.option(
+    "--model",
+    required=True,
+    metavar="MODEL",
+    callback=options.parse_model_names,
+    help="The model to validate the logs against.",
+)
 @options.candidates
 @options.size
 @options.parameter

@@ -47,7 +47,10 @@ def command(model: str | None) -> None:
 def _name_from_root(model: str, root: Path) -> str:
     """Return the name of a model in the configuration. Raises: `ModelError` if CI could not load it."""
     from ..loading.model import load  # without a model, the command starts sooner
+    from ..loading.name_clashes import require_unambiguous
 
+    for folder in (Path.cwd(), root):
+        require_unambiguous(model, folder)
     load(model)
     name = rebase_path(Path.cwd(), model, root)
     if Path(name).parts[0] == os.pardir:

@@ -47,6 +47,21 @@ def _parse_assignments(context: click.Context, option: click.Parameter, given: I
     return values
 
 
+def parse_model_names[T: (str, tuple[str, ...])](
+    context: click.Context, option: click.Parameter, given: T | None
+) -> T | None:
+    """Return the names of models or candidate changes. Raises: `click.BadParameter` if one is ambiguous."""
+    if given:
+        from ..loading.name_clashes import require_unambiguous  # Deferred: commands without a MODEL do not need it.
+
+        try:
+            for name in [given] if isinstance(given, str) else given:
+                require_unambiguous(name, Path.cwd())
+        except ModelError as error:
+            raise click.BadParameter(f"{error.what}; {error.instead}", context, option) from error
+    return given
+
+
 parameter = click.option(
     "-p",
     "--parameter",
@@ -64,6 +79,7 @@ candidates = click.option(
     "candidates",
     metavar="FILE[:CLASS]",
     multiple=True,
+    callback=parse_model_names,
     help="Apply a candidate change: a subclass that replaces a process class of MODEL; may be repeated.",
 )
 
@@ -71,7 +87,6 @@ candidates = click.option(
 def _parse_node(context: click.Context, option: click.Parameter, command: str | None) -> Implementation | None:
     if command is None:
         return None
-    from ...models.language import ModelError
     from ..nodes.implementations import Executable
 
     try:
@@ -99,12 +114,13 @@ def model[F: Callable[..., Any]](function: F) -> F:
 
         return function(ModelSpec(model, candidates, size, parameters), **others)
 
-    return cast(F, compose(click.argument("model"), candidates, size, parameter)(command))
+    return cast(F, compose(click.argument("model", callback=parse_model_names), candidates, size, parameter)(command))
 
 
 trace_model = click.option(
     "--model",
     metavar="MODEL",
+    callback=parse_model_names,
     help="The model to use. Required unless the trace's model is bundled, because traces never import code.",
 )
 

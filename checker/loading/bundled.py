@@ -29,7 +29,7 @@ EXTENSION_PREFIXES = ("raft.", "zab.", f"{REFINEMENTS}.", f"{BLACK_BOX}.")
 """Families whose members extend one protocol and are listed with its name as a prefix."""
 
 LATER_NAMES = ("committed_log", "lease_lock", "timed_lease")
-"""The names that `module:Class` may have used for a module of the user before they were bundled."""
+"""The names by which a stored trace or an earlier commit can mean a module of the user, with `module:Class`."""
 
 MUTANT_PREFIX = "mutant:"
 """The prefix of mutant names."""

@@ -5,13 +5,16 @@ import re
 import pytest
 
 from quorate.checker import load_trace
-from quorate.checker.loading.model import load
+from quorate.checker.loading.model import load, load_recorded
+from quorate.checker.loading.name_clashes import require_unambiguous
 from quorate.models.language import ModelError
 from quorate.models.raft import raft
 
 from ..models.counterexamples import BUGS, stored_trace
+from ..support.command_line import mentions
 from ..support.commands import git
 
+CHECK = '[[check]]\nname = "it"\nmodel = "{}"\nexactly = true\n'
 PROGRAM = "raise SystemExit('a program must not be run')\n"
 
 
@@ -24,8 +27,8 @@ def write(folder, name, text=PROGRAM):
     ("name", "file"),
     [
         ("paxos", "paxos.py"),
-        ("Paxos", "Paxos.py"),
-        ("two-phase-commit", "two-phase-commit.py"),
+        ("Paxos", "paxos.py"),
+        ("two-phase-commit", "two_phase_commit.py"),
         ("paxos:Paxos", "paxos.py"),
         ("paxos:Paxos", "paxos/__init__.py"),
         ("lease_lock:Mine", "lease_lock.py"),
@@ -36,41 +39,65 @@ def test_a_name_that_fits_both_is_refused(quorate, folder, name, file):
     write(folder, file)
     result = quorate("check", name)
     assert result.exit_code == 2
-    assert f"error[ambiguous-model]: {name} can mean your {file} or" in result.stderr
+    assert f"{name} can mean your {file} or" in result.stderr
 
 
-def test_an_installed_module_clashes_too(folder, monkeypatch):
+@pytest.mark.parametrize(
+    "command",
+    [
+        "prove paxos",
+        "cost raft paxos",
+        "compare paxos counter.py",
+        "compare counter.py paxos",
+        "follow run.log --model paxos",
+        "replay bug.json --model paxos",
+        "init paxos",
+        "check paxos --with paxos.py",
+        "check multi_paxos --with paxos:Acceptor",
+    ],
+)
+def test_each_command_refuses_it(quorate, folder, command):
+    write(folder, "paxos.py")
+    result = quorate(*command.split())
+    assert (result.exit_code, "can mean your paxos.py" in result.stderr) == (2, True)
+
+
+def test_an_installed_module_clashes_too(quorate, folder, monkeypatch):
     write(folder, "installed/paxos.py")
     monkeypatch.syspath_prepend(folder / "installed")
-    with pytest.raises(ModelError, match=r"can mean your installed/paxos\.py"):
-        load("paxos:Paxos")
+    assert "can mean your installed/paxos.py" in quorate("check", "paxos:Paxos").stderr
 
 
-def test_a_candidate_change_clashes_too(folder):
-    write(folder, "raft.py")
-    with pytest.raises(ModelError, match="raft:Server can mean"):
-        load("quorate.models.raft.raft:Raft", ["raft:Server"])
-
-
-def test_the_error_names_both_models(folder):
+@pytest.mark.parametrize("name", ["raft", "raft:Counter"])
+def test_the_error_names_both_models(folder, name):
     write(folder, "raft.py", (folder / "counter.py").read_text())
     with pytest.raises(ModelError) as raised:
-        load("raft")
+        require_unambiguous(name, folder)
     own, bundled = re.fullmatch(r"write (\S+) for yours, or (\S+) for the bundled one", raised.value.instead).groups()
     assert (load(own).model.__name__, load(bundled).model) == ("Counter", raft.Raft)
 
 
 @pytest.mark.parametrize(
-    ("name", "file"), [("raft", "raft/__init__.py"), ("raft:Raft", "raft/main.go"), ("raft.raft:Raft", "raft.py")]
+    ("name", "file"),
+    [
+        ("die_hard", "die_hard/__init__.py"),
+        ("die_hard:DieHard", "die_hard/main.go"),
+        ("classic.die_hard", "classic.py"),
+    ],
 )
-def test_a_file_that_the_name_cannot_mean_is_ignored(folder, name, file):
+def test_a_file_that_the_name_cannot_mean_is_ignored(quorate, folder, name, file):
     write(folder, file)
-    assert load(name).model is raft.Raft
+    assert "DieHard" in quorate("ir", name).stdout
 
 
-def test_a_candidate_change_may_have_the_name_of_its_model(folder):
-    write(folder, "raft.py", "from quorate.models.raft import raft\n\n\nclass Mine(raft.Server):\n    pass\n")
-    assert issubclass(load("raft", ["raft.py"]).model, raft.Raft)
+def test_a_configuration_names_the_files_of_its_own_folder(quorate, folder, monkeypatch):
+    write(folder, "quorate.toml", CHECK.format("die_hard"))
+    write(folder, "tools/die_hard.py")
+    git(folder, "init")
+    monkeypatch.chdir("tools")
+    assert quorate("config").exit_code == 0
+    (folder / "tools/die_hard.py").rename(folder / "die_hard.py")
+    assert mentions(quorate("ci").stderr, "quorate.toml:3", "die_hard can mean your die_hard.py")
 
 
 def test_a_saved_trace_keeps_its_bundled_model(quorate, folder):
@@ -81,14 +108,28 @@ def test_a_saved_trace_keeps_its_bundled_model(quorate, folder):
     assert load_trace("bug.json").steps == trace.steps
 
 
-def test_the_gate_reports_a_bundled_model_that_a_file_of_its_name_replaces(quorate, folder):
-    check = '[[check]]\nname = "it"\nmodel = "{}"\nexactly = true\n'
-    write(folder, "quorate.toml", check.format("die_hard"))
+def test_a_stored_name_of_the_users_module_does_not_load_the_bundled_one(folder):
+    write(folder, "lease_lock.py")
+    with pytest.raises(ModelError, match="not a bundled model"):
+        load_recorded("lease_lock:LeaseLock")
+
+
+def compare(quorate, folder, old, new):
+    write(folder, "quorate.toml", CHECK.format(old))
     git(folder, "init")
     git(folder, "add", ".")
-    git(folder, "commit", "-m", "Check a bundled model")
+    git(folder, "commit", "-m", "Add a check")
+    write(folder, "quorate.toml", CHECK.format(new))
+    return quorate("ci", "--only-kept", "--compare", "HEAD")
+
+
+def test_the_gate_passes_a_name_that_is_only_spelled_out(quorate, folder):
+    write(folder, "lease_lock.py", (folder / "counter.py").read_text())
+    assert compare(quorate, folder, "lease_lock:Counter", "lease_lock.py:Counter").exit_code == 0
+
+
+def test_the_gate_reports_a_bundled_model_that_a_file_of_its_name_replaces(quorate, folder):
     write(folder, "die_hard.py", (folder / "counter.py").read_text())
-    write(folder, "quorate.toml", check.format("die_hard.py"))
-    result = quorate("ci", "--only-kept", "--compare", "HEAD")
+    result = compare(quorate, folder, "die_hard", "die_hard.py")
     assert result.exit_code == 1
     assert "no longer checks die_hard, which still exists" in result.stdout

@@ -57,11 +57,11 @@ class BaseTree:
         with self.entered():
             for folder in nearest:
                 if (folder == own or self._has_moved(folder)) and find_documents(folder):
-                    return load_configuration(folder, root=self.copy, with_nodes=False)
+                    return load_configuration(folder, root=self.copy, is_current=False)
             for folder in folders:
                 with suppress(ModelError):  # it may be an example or a test of another project
                     if self._has_moved(folder) and find_documents(folder):
-                        return load_configuration(folder, root=self.copy, with_nodes=False)
+                        return load_configuration(folder, root=self.copy, is_current=False)
         return None
 
     def _has_moved(self, folder: Path) -> bool:

@@ -15,6 +15,7 @@ from ....models.language.diagnostics import parse_acceptances
 from ....models.language.errors import suggest_names
 from ....models.language.external import Implementation
 from ...loading.model import ModelSpec
+from ...loading.name_clashes import require_unambiguous
 from ...pipeline.planning.plan import validate
 from ...pipeline.proving.request import ProofRequest
 from ...pipeline.requests.request import CheckRequest, Origin
@@ -61,10 +62,10 @@ def quote_string(text: str) -> str:
     return json.dumps(text, ensure_ascii=False)
 
 
-def load_configuration(folder: Path, *, root: Path | None = None, with_nodes: bool = True) -> Configuration:
+def load_configuration(folder: Path, *, root: Path | None = None, is_current: bool = True) -> Configuration:
     """Load the configuration in `folder` or its nearest parent within `root`, by default the repository.
 
-    Without nodes, the programs that `node` names need not exist.
+    In that of an earlier commit, the programs that `node` names need not exist, and a model name may be ambiguous.
 
     Raises: `ModelError` if it is missing or invalid, or if one folder has two.
     """
@@ -81,7 +82,7 @@ def load_configuration(folder: Path, *, root: Path | None = None, with_nodes: bo
                 instead="keep one of them",
             )
         if documents:
-            entries = list(_parse_entries(documents[0], with_nodes=with_nodes))
+            entries = list(_parse_entries(documents[0], is_current=is_current))
             names = tuple(entry.name for entry in entries)
             entries = [replace(entry, configured=names) for entry in entries]
             return Configuration(documents[0].file, tuple(entries), tuple(_parse_acceptances(documents[0])))
@@ -118,7 +119,7 @@ def _parse_acceptances(document: TomlDocument) -> Iterator[Acceptance]:
         raise _error(document, ROOT_TABLE, WEAKENINGS_KEY, what, "copy it from the output of quorate ci --compare")
 
 
-def _parse_entries(document: TomlDocument, *, with_nodes: bool) -> Iterator[ConfiguredCheck]:
+def _parse_entries(document: TomlDocument, *, is_current: bool) -> Iterator[ConfiguredCheck]:
     if not isinstance(document.table, Mapping):
         raise _error(document, ROOT_TABLE, "", "the configuration must be a table")
     for key in document.table:
@@ -141,11 +142,11 @@ def _parse_entries(document: TomlDocument, *, with_nodes: bool) -> Iterator[Conf
     for number, table in enumerate(tables):
         if "name" in table and table["name"] in names[:number]:
             raise _error(document, number, "name", f"duplicate check name {table['name']}")
-        yield _parse_entry(document, number, table, with_nodes=with_nodes)
+        yield _parse_entry(document, number, table, is_current=is_current)
 
 
 def _parse_entry(
-    document: TomlDocument, number: int, table: Mapping[str, object], *, with_nodes: bool
+    document: TomlDocument, number: int, table: Mapping[str, object], *, is_current: bool
 ) -> ConfiguredCheck:
     values = {key.replace("_", "-"): _parse_value(document, number, key, value) for key, value in table.items()}
     places = {key.replace("_", "-"): document.place(number, key) for key in table}
@@ -157,6 +158,8 @@ def _parse_entry(
             raise _error(document, number, "", f"a check needs a {key}")
     proof = _parse_proof(values, places)
     folder, settings = document.file.parent, dict(values)
+    if is_current:
+        _require_unambiguous_names(values, folder, places)
     candidates = tuple(rebase_path(folder, candidate) for candidate in values.get("with", ()))
     model = rebase_path(folder, values["model"])
     values |= {key: os.path.relpath(folder / values[key]) for key in PATH_KEYS if key in values}
@@ -174,7 +177,7 @@ def _parse_entry(
     except ModelError as error:
         error.place = error.place or places["from"]
         raise
-    node = _parse_node(values["node"], folder, places["node"]) if "node" in values and with_nodes else None
+    node = _parse_node(values["node"], folder, places["node"]) if "node" in values and is_current else None
     spec = ModelSpec(model, candidates, values.get("size"), values.get("parameters", {}), begin, node)
     return ConfiguredCheck(
         name=values["name"],
@@ -191,6 +194,15 @@ def _parse_entry(
         allows_inconclusive=values.get("allow-inconclusive", False),
         settings=settings,
     )
+
+
+def _require_unambiguous_names(values: Mapping[str, Any], folder: Path, places: Mapping[str, Place]) -> None:
+    for key, name in (("model", values["model"]), *(("with", name) for name in values.get("with", ()))):
+        try:
+            require_unambiguous(name, folder)
+        except ModelError as error:
+            error.place = places[key]
+            raise
 
 
 def _parse_node(command: str | list[str], folder: Path, place: Place) -> Implementation:
