@@ -18,6 +18,7 @@ from ...models.language.refinement import refinements_of
 from ...traces import Recording, recorded_parameters
 from . import bundled
 from .importing import can_import, import_file, import_module, shared_imports
+from .name_clashes import find_module_files
 from .parameters import instantiate_model
 from .suggestions import did_you_mean
 
@@ -149,7 +150,7 @@ def is_bundled(name: str) -> bool:
     module, _, class_name = name.partition(":")
     if bundled.is_qualified(name):
         return True
-    if class_name and bundled.canonical(module) in bundled.LATER_NAMES and can_import(module):
+    if class_name and bundled.canonical(module) in bundled.LATER_NAMES and find_module_files(module, Path.cwd()):
         return False
     return name.startswith(bundled.MUTANT_PREFIX) or bundled.canonical(module) in bundled.names()
 

@@ -23,7 +23,7 @@ def require_unambiguous(name: str, folder: Path) -> None:
         return
     files = [file for file in folder.glob("*.py") if bundled.canonical(file.stem) == bundled.canonical(where)]
     if class_name:  # a bare name never imports a module, so it can only be a file name without its suffix
-        files += _find_module_files(where, folder)
+        files += [*find_module_files(where, folder), *find_module_files(bundled.canonical(where), folder)]
     for file in files:
         if os.path.isfile(file) and not is_bundled_file(os.path.realpath(file)):
             own = file.relative_to(folder) if file.is_relative_to(folder) else file
@@ -31,7 +31,7 @@ def require_unambiguous(name: str, folder: Path) -> None:
             raise ModelError("ambiguous-model", f"{name} can mean your {own} or a bundled model", instead=advice)
 
 
-def _find_module_files(name: str, folder: Path) -> list[Path]:
+def find_module_files(name: str, folder: Path) -> list[Path]:
     """Return the files from which Python may import a module. Unlike `find_spec`, this runs no parent package."""
     top, *rest = name.split(".")
     with importable_from(folder):

@@ -62,10 +62,11 @@ def test_each_command_refuses_it(quorate, folder, command):
     assert (result.exit_code, "can mean your paxos.py" in result.stderr) == (2, True)
 
 
-def test_an_installed_module_clashes_too(quorate, folder, monkeypatch):
-    write(folder, "installed/paxos.py")
+@pytest.mark.parametrize("name", ["die_hard:DieHard", "Die_Hard:DieHard", "die-hard:DieHard"])
+def test_an_installed_module_clashes_too(quorate, folder, monkeypatch, name):
+    write(folder, "installed/die_hard.py")
     monkeypatch.syspath_prepend(folder / "installed")
-    assert "can mean your installed/paxos.py" in quorate("check", "paxos:Paxos").stderr
+    assert "can mean your installed/die_hard.py" in quorate("check", name).stderr
 
 
 @pytest.mark.parametrize("name", ["raft", "raft:Counter"])
@@ -112,6 +113,11 @@ def test_a_stored_name_of_the_users_module_does_not_load_the_bundled_one(folder)
     write(folder, "lease_lock.py")
     with pytest.raises(ModelError, match="not a bundled model"):
         load_recorded("lease_lock:LeaseLock")
+
+
+def test_a_folder_without_python_leaves_a_stored_name_to_the_bundled_model(folder):
+    write(folder, "lease_lock/main.go")
+    assert load_recorded("lease_lock:LeaseLock").model.__module__ == "quorate.models.lease_lock"
 
 
 def compare(quorate, folder, old, new):
