@@ -20,6 +20,7 @@ from ...models.language import ModelError, Place
 from ...models.language.bytecode import SourceOnlyLoader, source_imports
 from ...models.language.proofs import ProofRegistry, scoped_proofs
 from ..core.source_files import is_user_module, locate_exception
+from .namesakes import hiding_namesakes
 from .suggestions import did_you_mean
 
 _FILE_MODULE_PREFIX = "quorate_file_"
@@ -30,36 +31,51 @@ _ROOT = Path(models.__file__ or "").resolve().parents[1]
 _scope_modules = ContextVar[Mapping[str, ModuleType] | None]("scope_modules", default=None)
 """The modules of the active `ModuleScope`, if there is one."""
 
-_earlier_modules = ContextVar("earlier_modules", default=sys.modules)
-"""The modules that were there before the current load began."""
+_module_folder = ContextVar[Path | None]("module_folder", default=None)
+"""The folder of the innermost `modules_relative_to`, if there is one."""
+
+
+def get_module_folder() -> Path:
+    """Return the folder in which the name `MODULE:Class` is looked up first."""
+    return _module_folder.get() or Path.cwd()
+
+
+@contextmanager
+def modules_relative_to(folder: Path) -> Iterator[None]:
+    """Import from `folder` instead of the working directory within this block."""
+    token = _module_folder.set(folder)
+    try:
+        with importable_from(folder), hiding_namesakes([folder], keep=_scope_modules.get() or {}):
+            yield
+    finally:
+        _module_folder.reset(token)
 
 
 def import_module(name: str) -> ModuleType:
-    """Import a module with the working directory on the path. Raise `ModelError` on failure."""
-    with importable_from(Path.cwd()), _convert_import_errors(name):
+    """Import a module with the module folder on the path. Raise `ModelError` on failure."""
+    with importable_from(get_module_folder()), _convert_import_errors(name):
         return importlib.import_module(name)
 
 
 def can_import(name: str) -> bool:
-    """Return whether the module's top-level package can be found from the working directory."""
+    """Return whether the module's top-level package can be found from the module folder."""
     top = name.partition(".")[0]
-    with importable_from(Path.cwd()), suppress(ValueError):  # a module without a spec, such as __main__
+    with importable_from(get_module_folder()), suppress(ValueError):  # a module without a spec, such as __main__
         return top.isidentifier() and importlib.util.find_spec(top) is not None
     return False
 
 
 @contextmanager
-def shared_imports() -> Iterator[None]:
-    """Import each file only once within this block, and let later files import it by its stem.
+def shared_imports(folders: Iterable[Path] = ()) -> Iterator[None]:
+    """Import each file of `folders` only once within this block, and let later files import it by its stem.
 
     A `ModuleScope` extends that to all its blocks, since its other modules may hold the classes of the first import.
     """
     before = dict(sys.modules)
-    token = _earlier_modules.set(before)
     try:
-        yield
+        with hiding_namesakes(folders, keep=_scope_modules.get() or {}):
+            yield
     finally:
-        _earlier_modules.reset(token)
         if _scope_modules.get() is None:
             _remove_aliases(before)
 
@@ -158,7 +174,7 @@ def find_import_folder(name: str) -> Path:
     where = re.sub(r":\w+$", "", name)
     if where.endswith(".py") or "/" in where:
         return _package(Path(where).resolve())[0]
-    return Path.cwd()
+    return get_module_folder()
 
 
 def _require_source(path: Path) -> None:
@@ -205,22 +221,9 @@ def _import_standalone(path: Path, stem: str, package: str) -> ModuleType:
     except BaseException:
         del sys.modules[name]
         raise
-    if known is None or (_is_left_over(stem, known) and _is_elsewhere(known, path)):
+    if known is None:
         sys.modules[stem] = module
     return module
-
-
-def _is_left_over(name: str, module: ModuleType) -> bool:
-    """Return whether a module is a plain import of the user's that the load of another model has left."""
-    if module is (_scope_modules.get() or {}).get(name):
-        return False
-    return module is _earlier_modules.get().get(name) and module.__name__ == name and is_user_module(module)
-
-
-def _is_elsewhere(module: ModuleType, path: Path) -> bool:
-    """Return whether a module is a single file that the current import path no longer provides."""
-    folder = Path(getattr(module, "__file__", None) or path).resolve().parent
-    return not hasattr(module, "__path__") and all(entry.resolve() != folder for entry in list_import_path())
 
 
 def list_import_path() -> list[Path]:

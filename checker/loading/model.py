@@ -5,7 +5,7 @@ from __future__ import annotations
 import importlib
 import re
 import shlex
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from pathlib import Path
 from types import ModuleType
@@ -17,7 +17,7 @@ from ...models.language.parameters import without_derived
 from ...models.language.refinement import refinements_of
 from ...traces import Recording, recorded_parameters
 from . import bundled
-from .importing import can_import, import_file, import_module, shared_imports
+from .importing import can_import, find_import_folder, get_module_folder, import_file, import_module, shared_imports
 from .name_clashes import find_module_files
 from .parameters import instantiate_model
 from .suggestions import did_you_mean
@@ -109,13 +109,13 @@ WITH = " --with "
 """The separator before each candidate change in a model name."""
 
 
-def load(name: str, candidates: Iterable[str] = ()) -> LoadedModel:
+def load(name: str, candidates: Sequence[str] = ()) -> LoadedModel:
     """Load the named protocol and apply candidate changes to its processes. This executes their modules.
 
     Raises: `ModelError` if the name is unknown or ambiguous, an import fails, or a candidate change extends no process
     of the protocol.
     """
-    with shared_imports():
+    with shared_imports(find_import_folder(own) for own in (name, *candidates) if not is_bundled(own)):
         loaded = (
             _load_mutant(name) if name.startswith(bundled.MUTANT_PREFIX) else LoadedModel(name, _load_protocol(name))
         )
@@ -150,7 +150,8 @@ def is_bundled(name: str) -> bool:
     module, _, class_name = name.partition(":")
     if bundled.is_qualified(name):
         return True
-    if class_name and bundled.canonical(module) in bundled.LATER_NAMES and find_module_files(module, Path.cwd()):
+    is_later = bundled.canonical(module) in bundled.LATER_NAMES
+    if class_name and is_later and find_module_files(module, get_module_folder()):
         return False
     return name.startswith(bundled.MUTANT_PREFIX) or bundled.canonical(module) in bundled.names()
 

@@ -4,7 +4,8 @@ from __future__ import annotations
 
 import re
 import shlex
-from collections.abc import Mapping
+from collections.abc import Iterator, Mapping
+from contextlib import contextmanager
 from dataclasses import dataclass, field
 from functools import cached_property
 from pathlib import Path
@@ -12,7 +13,7 @@ from typing import Any
 
 from ....models.language import ModelError, Place, Protocol
 from ....models.language.diagnostics import Acceptance
-from ...loading.importing import ModuleScope, importable_from
+from ...loading.importing import ModuleScope, modules_relative_to
 from ...loading.model import ModelSpec
 from ...loading.model_errors import convert_model_errors
 from ...pipeline.planning.commands import to_arguments
@@ -109,9 +110,15 @@ class ConfiguredCheck:
             self.locate(error)
             raise
 
+    @contextmanager
+    def loading(self) -> Iterator[None]:
+        """Load models as this check does within the block: among its own modules, and from its folder."""
+        with self.imported.activate(), modules_relative_to(self.folder):
+            yield
+
     @cached_property
     def _protocol(self) -> Protocol:
-        with self.imported.activate(), importable_from(self.folder):
+        with self.loading():
             return self.asked.protocol()
 
     def sources(self) -> set[Path]:

@@ -19,7 +19,6 @@ from ....traces.stored.steps import title_of
 from ...definitions.model import Definitions
 from ...definitions.parts import digest_of
 from ...loading.bundled import MUTANT_PREFIX
-from ...loading.importing import importable_from
 from ...loading.model import load
 from ...loading.model_errors import convert_model_errors
 from ...reporting.formats import ChangeReview, NextStep, ReportCase, WeakeningReport
@@ -219,7 +218,7 @@ def _list_abandoned(old: ConfiguredCheck, new: ConfiguredCheck) -> Iterator[Weak
         own = candidates[0] if candidates else name
         if own in (new.asked.model, *new.asked.candidates) or own.startswith(MUTANT_PREFIX):
             continue
-        with suppress(ModelError), new.imported.activate(), importable_from(new.folder), convert_model_errors():
+        with suppress(ModelError), new.loading(), convert_model_errors():
             loaded = load(name, candidates).model
             classes = cluster_classes(loaded).values() if candidates else [loaded]
             if not checked.issuperset(classes):

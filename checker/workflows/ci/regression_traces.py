@@ -15,7 +15,6 @@ from ....models.language.diagnostics import Code, Diagnostic, list_unaccepted
 from ....models.language.parameters import format_parameter_value, without_derived
 from ....traces import Header, Replayed
 from ....traces.stored.files import encode_parameters
-from ...loading.importing import importable_from
 from ...loading.model import load, options_for
 from ...loading.model_errors import convert_model_errors
 from ...loading.trace_matching import trace_matches_model
@@ -38,7 +37,7 @@ def replay_saved_traces(entry: ConfiguredCheck, checks: Sequence[str]) -> list[R
     """
     if not (entry.traces.is_dir() and any(entry.traces.glob("*.json"))):
         return []
-    with entry.imported.activate(), importable_from(entry.folder):
+    with entry.loading():
         models = ModelResolver(entry.asked.model, entry.asked.candidates, {}, entry.asked.node)
         cases = [*_replay_folder(entry, models, checks)]
     return [_clear_changed_property(case, entry) for case in cases]
@@ -80,7 +79,7 @@ def _traces_of_model(entry: ConfiguredCheck, headers: dict[Path, Header]) -> lis
     paths = list(headers)
     if paths:
         # If the model does not load, its check reports the error.
-        with suppress(ModelError), entry.imported.activate(), importable_from(entry.folder), convert_model_errors():
+        with suppress(ModelError), entry.loading(), convert_model_errors():
             loaded = load(entry.asked.model, entry.asked.candidates)
             return [path for path in paths if trace_matches_model(headers[path], loaded)]
     return paths
