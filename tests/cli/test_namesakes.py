@@ -39,7 +39,9 @@ def write_project(folder, top, package=""):
 
 
 @pytest.fixture(autouse=True)
-def forget_imports():
+def forget_imports(monkeypatch):
+    for name in ("levels", "limits", "settings"):  # other tests leave modules of these names
+        monkeypatch.delitem(sys.modules, name, raising=False)
     with ModuleScope().activate():
         yield
 
