@@ -10,6 +10,7 @@ import click
 from ...traces import write as as_json
 from ...traces.stored.naming import slugify
 from ..loading.bundled import with_processes
+from ..loading.importing import ModuleScope
 from ..loading.model import ModelSpec
 from ..reporting.console import keep_verdict
 from ..reporting.output import require_folder, require_writable, write, write_output
@@ -69,18 +70,21 @@ def command(
     """
     require_writable(output, plot)
     require_folder(traces)
-    spec = [ModelSpec(with_processes(model), candidates, None, parameters) for model in models]
-    costs = [cost for model in spec for cost in _measure_sizes(model, sizes, states)]
-    if traces:
-        with keep_verdict():
-            _save_traces(traces, costs)
+    costs: list[Cost] = []
+    for spec in [ModelSpec(with_processes(model), candidates, None, parameters) for model in models]:
+        with ModuleScope().activate():  # the models may have modules of the same name
+            measured = _measure_sizes(spec, sizes, states)
+            if traces:
+                with keep_verdict():
+                    _save_traces(traces, measured)
+        costs += measured
     if plot:
         with keep_verdict():
             write(plot, plot_costs(costs))
     write_output(format_cost_json(costs) if style == "json" else format_cost_table(costs), output)
 
 
-def _measure_sizes(spec: ModelSpec, sizes: Sequence[int], states: int | None) -> Iterable[Cost]:
+def _measure_sizes(spec: ModelSpec, sizes: Sequence[int], states: int | None) -> list[Cost]:
     protocol = spec.protocol()
     cluster = find_scaled_cluster(type(protocol))
     numbers = [protocol.parameters[cluster]] if cluster in spec.parameters else sizes

@@ -10,10 +10,10 @@ import click
 from ...logs import Followed, Reader, follow, reader_in
 from ...models.language import Protocol
 from ...models.language.external import reject_external
-from ...models.language.protocol import cluster_classes
 from ..core import LimitExceeded
-from ..loading.importing import import_with_siblings
-from ..loading.model import ModelSpec
+from ..loading.importing import find_import_folder, import_with_siblings
+from ..loading.model import ModelSpec, list_class_modules
+from ..loading.namesakes import require_own_imports
 from ..reporting.output import require_not_input
 from . import options
 from .command import Subcommand
@@ -99,8 +99,7 @@ def _load_reader(path: Path | None, protocol: Protocol) -> Reader | None:
     """Load the reader in a file, which may import the model's modules."""
     if path is None:
         return None
-    classes = (
-        *type(protocol).__mro__,
-        *(base for cls in cluster_classes(type(protocol)).values() for base in cls.__mro__),
-    )
-    return reader_in(import_with_siblings(path, dict.fromkeys(cls.__module__ for cls in classes)))
+    modules = list_class_modules(type(protocol))
+    module = import_with_siblings(path, modules)
+    require_own_imports(find_import_folder(str(path)), modules)
+    return reader_in(module)

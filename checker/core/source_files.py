@@ -18,7 +18,8 @@ def is_model_file(file: str) -> bool:
 def is_user_module(module: ModuleType) -> bool:
     """Return whether a module is the user's own: neither installed nor part of quorate."""
     where = getattr(module, "__file__", None) or next(iter(getattr(module, "__path__", ())), "<nowhere>")
-    return is_model_file(where) and "site-packages" not in where and not Path(where).is_relative_to(PACKAGE_ROOT)
+    is_installed = "site-packages" in where or "dist-packages" in where
+    return is_model_file(where) and not is_installed and not Path(where).is_relative_to(PACKAGE_ROOT)
 
 
 def raising_line(failure: BaseException | None) -> Place | None:

@@ -9,7 +9,7 @@ import os
 import re
 import sys
 from collections.abc import Iterable, Iterator, Mapping
-from contextlib import contextmanager, redirect_stdout, suppress
+from contextlib import AbstractContextManager, contextmanager, nullcontext, redirect_stdout, suppress
 from contextvars import ContextVar
 from pathlib import Path
 from types import ModuleType
@@ -31,6 +31,9 @@ _ROOT = Path(models.__file__ or "").resolve().parents[1]
 _scope_modules = ContextVar[Mapping[str, ModuleType] | None]("scope_modules", default=None)
 """The modules of the active `ModuleScope`, if there is one."""
 
+_earlier_modules = ContextVar("earlier_modules", default=sys.modules)
+"""The modules that were there before the current load began."""
+
 _module_folder = ContextVar[Path | None]("module_folder", default=None)
 """The folder of the innermost `modules_relative_to`, if there is one."""
 
@@ -45,7 +48,7 @@ def modules_relative_to(folder: Path) -> Iterator[None]:
     """Import from `folder` instead of the working directory within this block."""
     token = _module_folder.set(folder)
     try:
-        with importable_from(folder), hiding_namesakes([folder], keep=_scope_modules.get() or {}):
+        with importable_from(folder), _hiding_namesakes([folder]):
             yield
     finally:
         _module_folder.reset(token)
@@ -72,12 +75,20 @@ def shared_imports(folders: Iterable[Path] = ()) -> Iterator[None]:
     A `ModuleScope` extends that to all its blocks, since its other modules may hold the classes of the first import.
     """
     before = dict(sys.modules)
+    token = _earlier_modules.set(before)
     try:
-        with hiding_namesakes(folders, keep=_scope_modules.get() or {}):
+        with _hiding_namesakes(folders):
             yield
     finally:
+        _earlier_modules.reset(token)
         if _scope_modules.get() is None:
             _remove_aliases(before)
+
+
+def _hiding_namesakes(folders: Iterable[Path]) -> AbstractContextManager[None]:
+    # Without a scope, nothing would put back the modules of an earlier load, whose classes may still be pickled.
+    scoped = _scope_modules.get()
+    return nullcontext() if scoped is None else hiding_namesakes(folders, keep=scoped)
 
 
 def _remove_aliases(before: Mapping[str, ModuleType]) -> None:
@@ -221,9 +232,22 @@ def _import_standalone(path: Path, stem: str, package: str) -> ModuleType:
     except BaseException:
         del sys.modules[name]
         raise
-    if known is None:
+    if known is None or (_is_left_over(stem, known) and _is_elsewhere(known, path)):
         sys.modules[stem] = module
     return module
+
+
+def _is_left_over(name: str, module: ModuleType) -> bool:
+    """Return whether a module is a plain import of the user's that the load of another model has left."""
+    if module is (_scope_modules.get() or {}).get(name):
+        return False
+    return module is _earlier_modules.get().get(name) and module.__name__ == name and is_user_module(module)
+
+
+def _is_elsewhere(module: ModuleType, path: Path) -> bool:
+    """Return whether a module is a single file that the current import path no longer provides."""
+    folder = Path(getattr(module, "__file__", None) or path).resolve().parent
+    return not hasattr(module, "__path__") and all(entry.resolve() != folder for entry in list_import_path())
 
 
 def list_import_path() -> list[Path]:

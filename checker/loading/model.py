@@ -14,11 +14,13 @@ from typing import TYPE_CHECKING, Any
 from ...models.language import ModelError, Process, Protocol
 from ...models.language.errors import suggest_names
 from ...models.language.parameters import without_derived
+from ...models.language.protocol import cluster_classes
 from ...models.language.refinement import refinements_of
 from ...traces import Recording, recorded_parameters
 from . import bundled
 from .importing import can_import, find_import_folder, get_module_folder, import_file, import_module, shared_imports
 from .name_clashes import find_module_files
+from .namesakes import require_own_imports
 from .parameters import instantiate_model
 from .suggestions import did_you_mean
 
@@ -121,8 +123,16 @@ def load(name: str, candidates: Sequence[str] = ()) -> LoadedModel:
         )
         for candidate in candidates:
             process = _select_class(*_import_named(candidate, PROCESS), PROCESS)
+            if not is_bundled(candidate):
+                require_own_imports(find_import_folder(candidate), list_class_modules(loaded.model))
             loaded = replace(loaded, name=f"{loaded.name}{WITH}{candidate}", model=loaded.model.with_process(process))
     return loaded
+
+
+def list_class_modules(model: type[Protocol]) -> list[str]:
+    """Return the names of the modules that define a protocol, its processes and their base classes."""
+    classes = (model, *cluster_classes(model).values())
+    return list(dict.fromkeys(base.__module__ for cls in classes for base in cls.__mro__))
 
 
 def load_recorded(name: str, candidates: Sequence[str] = ()) -> LoadedModel:

@@ -8,6 +8,7 @@ from xml.etree import ElementTree
 
 import pytest
 
+from ..cost import toys
 from ..support.command_line import Quorate
 
 
@@ -60,3 +61,13 @@ def test_invalid_input_is_a_usage_error(quorate: Quorate, arguments: list[str], 
     result = quorate("cost", *arguments)
     assert result.exit_code == 2
     assert expected in result.stderr
+
+
+def test_each_model_is_measured_with_its_own_modules(quorate, folder):
+    source = Path(toys.__file__).read_text()
+    for name, text in (("fast", source), ("slow", source.replace("self.hurries = True", "self.hurries = False"))):
+        (folder / name).mkdir()
+        (folder / name / "members.py").write_text(text)
+        (folder / name / "relay.py").write_text("from members import Relay\n")
+    result = quorate("cost", "fast/relay.py:Relay", "slow/relay.py:Relay", "--processes", "3", "--format", "json")
+    assert [cost["delays"]["decision"]["delays"] for cost in json.loads(result.stdout)["costs"]] == [1, 2]

@@ -1,14 +1,19 @@
 """A check reads its own modules, whatever the working directory has or the process has imported."""
 
 import importlib
+import shlex
 import sys
 
 import pytest
 
 from quorate.checker.loading.importing import ModuleScope, importable_from
+from quorate.checker.loading.model import load
 from quorate.checker.workflows.ci.configuration import load_configuration
+from quorate.models.language import ModelError
 
 from ..support.commands import git
+from .test_module_names import MODEL as CLUSTER
+from .test_module_names import SERVER
 
 MODEL = """\
 from typing import Annotated
@@ -40,7 +45,7 @@ def write_project(folder, top, package=""):
 
 @pytest.fixture(autouse=True)
 def forget_imports(monkeypatch):
-    for name in ("levels", "limits", "settings"):  # other tests leave modules of these names
+    for name in ("levels", "limits", "settings", "helper"):  # other tests leave modules of these names
         monkeypatch.delitem(sys.modules, name, raising=False)
     with ModuleScope().activate():
         yield
@@ -78,3 +83,87 @@ def test_an_imported_module_does_not_replace_that_of_a_check(folder, name, packa
     (entry,) = load_configuration(configured).entries
     assert entry.protocol().highest == 3
     assert (sys.modules["levels"], sys.modules[earlier.limits.__name__]) == (earlier, earlier.limits)
+
+
+def test_a_model_that_a_test_imported_with_another_module_is_imported_again(folder):
+    write_project(folder, 3)
+    write_project(folder / "tests", 2)
+    (folder / "quorate.toml").write_text(CHECK.format("levels.py"))
+    with importable_from(folder / "tests"):
+        importlib.import_module("limits")
+    with importable_from(folder):
+        assert importlib.import_module("levels").Levels.highest == 2
+    (entry,) = load_configuration(folder).entries
+    assert entry.protocol().highest == 3
+
+
+def test_a_model_and_its_helper_share_one_copy_of_a_module(folder):
+    write_project(folder, 2)
+    write_project(folder / "spec", 3)
+    (folder / "spec/helper.py").write_text("import limits\n")
+    (folder / "spec/levels.py").write_text(MODEL.format(top="import helper, limits\nassert helper.limits is limits"))
+    (folder / "quorate.toml").write_text(CHECK.format("spec/levels.py"))
+    with importable_from(folder / "spec"):
+        importlib.import_module("helper")
+    (entry,) = load_configuration(folder).entries
+    assert entry.protocol().highest == 3
+
+
+def test_an_installed_copy_does_not_replace_the_project(folder):
+    write_project(folder, 3)
+    write_project(folder / "site-packages", 2)
+    (folder / "quorate.toml").write_text(CHECK.format("levels:Levels"))
+    with importable_from(folder / "site-packages"):
+        importlib.import_module("levels")
+    (entry,) = load_configuration(folder).entries
+    try:
+        assert entry.protocol().highest == 3
+    finally:
+        del sys.modules["levels"], sys.modules["limits"]
+
+
+def test_a_printed_command_checks_the_configured_module(quorate, folder, monkeypatch):
+    write_project(folder, 3)
+    write_project(folder / "old", 2)
+    (folder / "quorate.toml").write_text(CHECK.format("levels:Levels"))
+    monkeypatch.chdir("old")
+    (entry,) = load_configuration(folder).entries
+    assert quorate(*shlex.split(entry.command)[1:]).exit_code == 1
+
+
+@pytest.fixture
+def change(folder):
+    """Write a model and a change in different folders, each with its own `limits.py`."""
+    write_project(folder / "v1", 2)
+    (folder / "v1/levels.py").write_text(f"import limits\n{SERVER}{CLUSTER}")
+    (folder / "v2").mkdir()
+    (folder / "v2/limits.py").write_text("TOP = 3\n")
+    (folder / "v2/helper.py").write_text("import limits\n")
+
+    def write(line):
+        (folder / "v2/fix.py").write_text(f"import levels\n{line}\nclass Fix(levels.Node):\n    pass\n")
+        return "v2/fix.py"
+
+    return write
+
+
+@pytest.mark.parametrize("line", ["import limits", "from limits import TOP", "from helper import limits"])
+def test_a_change_that_would_get_the_models_module_for_its_own_is_refused(change, line):
+    for _ in range(2):  # a check is loaded again for its traces
+        with pytest.raises(ModelError, match=r"limits can mean v2/limits\.py or v1/limits\.py"):
+            load("v1/levels.py", [change(line)])
+
+
+def test_such_a_reader_is_refused_too(quorate, folder, change):
+    (folder / "run.log").touch()
+    result = quorate("follow", "run.log", "--model", "v1/levels.py", "--log", change("import limits"))
+    assert (result.exit_code, "v2/fix.py:2" in result.stderr, "ambiguous-module" in result.stderr) == (2, True, True)
+
+
+@pytest.mark.parametrize(
+    ("line", "copied"), [("", None), ("import limits", "limits.py"), ("import limits", "levels.py")]
+)
+def test_a_change_loads_beside_an_unused_module_or_a_copy_of_the_model(folder, change, line, copied):
+    if copied:
+        (folder / "v1" / copied).copy_into(folder / "v2")
+    assert load("v1/levels.py", [change(line)]).name == "v1/levels.py --with v2/fix.py"
