@@ -166,6 +166,8 @@ class TraceData:
     @cached_property
     def values(self) -> list[dict[str, str]]:
         """The formatted `watched` values after each step. Raises: `ModelError` for an invalid expression."""
+        if not self.watched:
+            return [{} for _ in self.moments]
         watch = WatchList(self.system, self.watched)
         return [watch.evaluate(moment.state) for moment in self.moments]
 

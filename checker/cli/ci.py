@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import shlex
 from collections.abc import Iterator, Sequence
-from contextlib import closing
+from contextlib import closing, nullcontext
 from dataclasses import replace
 from pathlib import Path
 
@@ -192,12 +192,15 @@ def _list_unchecked(
 def _print_details(cases: Sequence[ReportCase], entries: Sequence[ConfiguredCheck]) -> None:
     """Print errors, warnings and counterexamples, and save the new counterexamples."""
     by_name = {entry.name: entry for entry in entries}
+    scopes = {entry.places["name"]: entry.imported for entry in entries}
     for case in cases:
-        if details := "\n".join(format_replay_details(case)):
-            print_stdout(fit_terminal(f"{details}\n"))
-        _print_diagnostics(case)
-        for steps in format_counterexamples(case):
-            print_stdout(fit_terminal(f"{steps}\n"))
+        # Of two modules with one name, only the first is installed.
+        with scopes[case.place].activate() if case.place in scopes else nullcontext():
+            if details := "\n".join(format_replay_details(case)):
+                print_stdout(fit_terminal(f"{details}\n"))
+            _print_diagnostics(case)
+            for steps in format_counterexamples(case):
+                print_stdout(fit_terminal(f"{steps}\n"))
         if case.new_traces and case.lenient_outcome is not CaseOutcome.PASSED:
             _save_traces(case, by_name[case.name])
 

@@ -39,7 +39,7 @@ def find_module_files(name: str, folder: Path) -> list[Path]:
     if not rest:
         return [Path(spec.origin) for spec in specs if spec.origin]
     stems = [Path(package, *rest) for spec in specs for package in spec.submodule_search_locations or ()]
-    return [file for stem in stems for file in (stem / "__init__.py", stem.with_suffix(".py")) if os.path.isfile(file)]
+    return [file for stem in stems for file in (stem / "__init__.py", stem.with_suffix(".py"))]
 
 
 def _qualify(name: str, class_name: str) -> str:

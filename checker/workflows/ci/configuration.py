@@ -15,7 +15,7 @@ from ....models.language.diagnostics import parse_acceptances
 from ....models.language.errors import suggest_names
 from ....models.language.external import Implementation
 from ...loading.model import ModelSpec
-from ...loading.name_clashes import find_module_files, require_unambiguous
+from ...loading.name_clashes import require_unambiguous
 from ...pipeline.planning.plan import validate
 from ...pipeline.proving.request import ProofRequest
 from ...pipeline.requests.request import CheckRequest, Origin
@@ -160,8 +160,8 @@ def _parse_entry(
     folder, settings = document.file.parent, dict(values)
     if is_current:
         _require_unambiguous_names(values, folder, places)
-    candidates = tuple(_rebase_name(folder, candidate) for candidate in values.get("with", ()))
-    model = _rebase_name(folder, values["model"])
+    candidates = tuple(rebase_path(folder, candidate) for candidate in values.get("with", ()))
+    model = rebase_path(folder, values["model"])
     values |= {key: os.path.relpath(folder / values[key]) for key in PATH_KEYS if key in values}
     options = {field: values[key] for key, field in FIELDS.items() if key in values}
     request = CheckRequest(origin=Origin.CONFIGURATION, **options)
@@ -235,16 +235,6 @@ def _parse_proof(values: Mapping[str, Any], places: Mapping[str, Place]) -> Proo
         seed=values.get("seed", 0),
         jobs=values.get("threads"),
     )
-
-
-def _rebase_name(folder: Path, name: str) -> str:
-    """Return a name that means in the working directory what `name` means in `folder`, for the printed commands."""
-    module, _, class_name = name.partition(":")
-    if class_name and all(map(str.isidentifier, module.split("."))):
-        own, here = (find_module_files(module, where)[:1] for where in (folder, Path.cwd()))
-        if own and here and own != here:
-            name = f"{own[0]}:{class_name}"
-    return rebase_path(folder, name)
 
 
 def rebase_path(folder: Path, name: str, base: Path | None = None) -> str:
