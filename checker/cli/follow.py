@@ -12,7 +12,7 @@ from ...models.language import Protocol
 from ...models.language.external import reject_external
 from ..core import LimitExceeded
 from ..loading.importing import find_import_folder, import_with_siblings
-from ..loading.model import ModelSpec, list_class_modules
+from ..loading.model import ModelSpec, list_model_classes
 from ..loading.namesakes import require_own_imports
 from ..reporting.output import require_not_input
 from . import options
@@ -99,7 +99,7 @@ def _load_reader(path: Path | None, protocol: Protocol) -> Reader | None:
     """Load the reader in a file, which may import the model's modules."""
     if path is None:
         return None
-    modules = list_class_modules(type(protocol))
-    module = import_with_siblings(path, modules)
-    require_own_imports(find_import_folder(str(path)), modules)
+    classes = list_model_classes(type(protocol))
+    module = import_with_siblings(path, dict.fromkeys(cls.__module__ for cls in classes))
+    require_own_imports(find_import_folder(str(path)), classes)
     return reader_in(module)

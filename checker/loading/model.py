@@ -124,15 +124,14 @@ def load(name: str, candidates: Sequence[str] = ()) -> LoadedModel:
         for candidate in candidates:
             process = _select_class(*_import_named(candidate, PROCESS), PROCESS)
             if not is_bundled(candidate):
-                require_own_imports(find_import_folder(candidate), list_class_modules(loaded.model))
+                require_own_imports(find_import_folder(candidate), list_model_classes(loaded.model))
             loaded = replace(loaded, name=f"{loaded.name}{WITH}{candidate}", model=loaded.model.with_process(process))
     return loaded
 
 
-def list_class_modules(model: type[Protocol]) -> list[str]:
-    """Return the names of the modules that define a protocol, its processes and their base classes."""
-    classes = (model, *cluster_classes(model).values())
-    return list(dict.fromkeys(base.__module__ for cls in classes for base in cls.__mro__))
+def list_model_classes(model: type[Protocol]) -> list[type]:
+    """Return a protocol, its processes and their base classes."""
+    return [base for cls in (model, *cluster_classes(model).values()) for base in cls.__mro__]
 
 
 def load_recorded(name: str, candidates: Sequence[str] = ()) -> LoadedModel:

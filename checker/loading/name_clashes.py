@@ -1,4 +1,4 @@
-"""Refuse a name that fits both a bundled model and a module of the user."""
+"""Refuse a name that fits two models."""
 
 import importlib
 import os
@@ -9,6 +9,7 @@ from ...models.language import ModelError
 from ...models.language.origins import is_bundled_file
 from . import bundled
 from .importing import importable_from
+from .namesakes import find_module_file
 
 
 def require_unambiguous(name: str, folder: Path) -> None:
@@ -29,6 +30,19 @@ def require_unambiguous(name: str, folder: Path) -> None:
             own = file.relative_to(folder) if file.is_relative_to(folder) else file
             advice = f"write {own}{colon}{class_name} for yours, or {_qualify(module, class_name)} for the bundled one"
             raise ModelError("ambiguous-model", f"{name} can mean your {own} or a bundled model", instead=advice)
+
+
+def require_same_module(name: str, folder: Path) -> None:
+    """Raise `ModelError` if `MODULE:Class` means a file in `folder`, and another one in the working directory.
+
+    The commands that a check prints run in the working directory, so they would report on the other model.
+    """
+    module, _, class_name = name.partition(":")
+    if class_name and all(map(str.isidentifier, module.split("."))):
+        own, other = find_module_file(module, folder), find_module_file(module, Path.cwd())
+        if own and other and own != other:
+            what = f"{name} means {os.path.relpath(own)}, but {os.path.relpath(other)} in the working directory"
+            raise ModelError("ambiguous-model", what, instead="name the file, or run from the configuration's folder")
 
 
 def find_module_files(name: str, folder: Path) -> list[Path]:

@@ -6,6 +6,7 @@ Python takes a module from `sys.modules` before it searches the import path. So 
 
 import ast
 import os
+import re
 import sys
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from contextlib import contextmanager
@@ -13,7 +14,7 @@ from pathlib import Path
 from types import ModuleType
 
 from ...models.language import ModelError, Place
-from ...models.language.origins import Origin, origin_of_file
+from ...models.language.origins import Origin, origin_of, origin_of_file
 from ..core.source_files import is_user_module
 
 _NEVER_HIDDEN = ("__main__", "quorate")
@@ -45,11 +46,11 @@ def hiding_namesakes(folders: Iterable[Path], keep: Mapping[str, ModuleType]) ->
             sys.modules.setdefault(name, module)
 
 
-def require_own_imports(folder: Path, model_modules: Collection[str]) -> None:
+def require_own_imports(folder: Path, model_classes: Collection[type]) -> None:
     """Raise `ModelError` if a file in `folder` has imported a module of the model in place of one beside it.
 
-    `model_modules` define the model's classes. A folder that has one of those is another version of the model, and
-    its files are meant to work with either.
+    A folder that defines one of `model_classes` too has another version of the model, and its files are meant to work
+    with either.
     """
     modules = sys.modules.copy()
     namesakes = _find_namesakes(folder, modules)
@@ -57,31 +58,43 @@ def require_own_imports(folder: Path, model_modules: Collection[str]) -> None:
         return
     loaded = {Path(file).resolve() for module in modules.values() if (file := getattr(module, "__file__", None))}
     unread = {name: file for name, file in namesakes.items() if file not in loaded}
-    if any(modules[name].__name__ in model_modules for name in unread):
+    if any(_defines(file, cls) for file in unread.values() for cls in model_classes):
         return
+    taken = {name: Path(modules[name].__file__ or "") for name in unread}
+    if all(file.read_bytes() == taken[name].read_bytes() for name, file in unread.items()):
+        return  # all must be equal, since one may import another
     own_files = sorted(file for file in loaded if file.suffix == ".py" and _is_imported_from(file, folder))
     for name, place in (found for file in own_files for found in _list_imports(file)):
-        if name not in unread:
-            continue
-        own, other = unread[name], Path(modules[name].__file__ or "")
-        if own.read_bytes() != other.read_bytes():
-            what = f"{name} can mean {os.path.relpath(own)} or {os.path.relpath(other)}"
+        if name in unread:
+            what = f"{name} can mean {os.path.relpath(unread[name])} or {os.path.relpath(taken[name])}"
             because = "Python has one module for each name, and the second was imported first"
             raise ModelError("ambiguous-module", what, place=place, because=because, instead="rename one of them")
 
 
+def find_module_file(name: str, folder: Path) -> Path | None:
+    """Return the source file that `folder` has for a module name, or None."""
+    stem = folder.joinpath(*name.split("."))
+    files = (stem / "__init__.py", stem.with_suffix(".py"))
+    return next((file.resolve() for file in files if os.path.isfile(file)), None)
+
+
 def _find_namesakes(folder: Path, modules: Mapping[str, ModuleType]) -> dict[str, Path]:
     """Return the file in `folder` for each name that was imported from another file."""
-    stems = {entry.stem for entry in folder.glob("*")}
+    stems = {entry.stem for entry in folder.glob("*")} - {"conftest"}  # pytest has one in each folder
     namesakes = {}
     for name, module in modules.items():
         imported = getattr(module, "__file__", None) if _get_package(name) in stems else None
         if imported and origin_of_file(imported) is Origin.USER:
-            stem = folder.joinpath(*name.split("."))
-            files = [file.resolve() for file in (stem / "__init__.py", stem.with_suffix(".py")) if os.path.isfile(file)]
-            if files and Path(imported).resolve() not in files:
-                namesakes[name] = files[0]
+            own = find_module_file(name, folder)
+            if own and own != Path(imported).resolve():
+                namesakes[name] = own
     return namesakes
+
+
+def _defines(file: Path, cls: type) -> bool:
+    """Return whether a file has a class of the same name as a class of the user. The file need not be valid Python."""
+    pattern = rf"^class {re.escape(cls.__name__)}\b"
+    return origin_of(cls) is Origin.USER and bool(re.search(pattern.encode(), file.read_bytes(), re.MULTILINE))
 
 
 def _is_imported_from(file: Path, folder: Path) -> bool:

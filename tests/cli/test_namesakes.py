@@ -1,7 +1,6 @@
 """A check reads its own modules, whatever the working directory has or the process has imported."""
 
 import importlib
-import shlex
 import sys
 
 import pytest
@@ -12,8 +11,8 @@ from quorate.checker.workflows.ci.configuration import load_configuration
 from quorate.models.language import ModelError
 
 from ..support.commands import git
-from .test_module_names import MODEL as CLUSTER
-from .test_module_names import SERVER
+from .levels import MODEL as CLUSTER
+from .levels import SERVER
 
 MODEL = """\
 from typing import Annotated
@@ -58,6 +57,9 @@ def test_the_working_directory_does_not_replace_a_configured_module(quorate, fol
     (folder / "quorate.toml").write_text(CHECK.format("levels:Levels"))
     git(folder, "init")
     monkeypatch.chdir("old")
+    result = quorate("ci")
+    assert (result.exit_code, "levels:Levels means ../levels.py, but levels.py in" in result.stderr) == (2, True)
+    (folder / "old/levels.py").unlink()  # its limits.py stays
     assert quorate("ci").exit_code == status
 
 
@@ -122,13 +124,28 @@ def test_an_installed_copy_does_not_replace_the_project(folder):
         del sys.modules["levels"], sys.modules["limits"]
 
 
-def test_a_printed_command_checks_the_configured_module(quorate, folder, monkeypatch):
-    write_project(folder, 3)
-    write_project(folder / "old", 2)
-    (folder / "quorate.toml").write_text(CHECK.format("levels:Levels"))
-    monkeypatch.chdir("old")
+def test_a_second_conftest_leaves_the_modules_as_the_tests_have_set_them(folder, monkeypatch):
+    write_project(folder, 2)
+    (folder / "quorate.toml").write_text(CHECK.format("levels.py"))
+    (folder / "tests").mkdir()
+    for where in (folder, folder / "tests"):
+        (where / "conftest.py").write_text("import limits\nlimits.TOP = 3\n")
+    monkeypatch.delitem(sys.modules, "conftest", raising=False)
+    with importable_from(folder), importable_from(folder / "tests"):
+        importlib.import_module("conftest")
     (entry,) = load_configuration(folder).entries
-    assert quorate(*shlex.split(entry.command)[1:]).exit_code == 1
+    assert entry.protocol().highest == 3
+
+
+def test_the_second_of_two_files_of_one_name_shows_its_counterexample(quorate, folder):
+    write_project(folder / "v1", 2)
+    (folder / "v2").mkdir()
+    broken = SERVER.replace("return 2", "return 3")
+    (folder / "v2/levels.py").write_text(f"from __future__ import annotations\n{broken}{CLUSTER}".replace("Node", "Up"))
+    second = CHECK.format("v2/levels.py").replace('"it"', '"second"')
+    (folder / "quorate.toml").write_text(CHECK.format("v1/levels.py") + second)
+    result = quorate("ci", "--report", "html=report.html")
+    assert (result.exit_code, "violated after 3 steps: is_low" in result.stdout, result.stderr) == (1, True, "")
 
 
 @pytest.fixture
@@ -152,6 +169,19 @@ def test_a_change_that_would_get_the_models_module_for_its_own_is_refused(change
     for _ in range(2):  # a check is loaded again for its traces
         with pytest.raises(ModelError, match=r"limits can mean v2/limits\.py or v1/limits\.py"):
             load("v1/levels.py", [change(line)])
+
+
+def test_an_unrelated_file_with_the_models_name_does_not_excuse_it(folder, change):
+    (folder / "v2/levels.py").write_text("class Level: ...\n")
+    with pytest.raises(ModelError, match="can mean v2/"):
+        load("v1/levels.py", [change("import limits")])
+
+
+def test_an_equal_helper_that_imports_a_different_module_is_refused(folder, change):
+    (folder / "v2/helper.py").copy_into(folder / "v1")
+    (folder / "v1/levels.py").write_text(f"import helper\n{SERVER}{CLUSTER}")
+    with pytest.raises(ModelError, match="helper can mean v2/"):
+        load("v1/levels.py", [change("import helper")])
 
 
 def test_such_a_reader_is_refused_too(quorate, folder, change):

@@ -15,7 +15,7 @@ from ....models.language.diagnostics import parse_acceptances
 from ....models.language.errors import suggest_names
 from ....models.language.external import Implementation
 from ...loading.model import ModelSpec
-from ...loading.name_clashes import require_unambiguous
+from ...loading.name_clashes import require_same_module, require_unambiguous
 from ...pipeline.planning.plan import validate
 from ...pipeline.proving.request import ProofRequest
 from ...pipeline.requests.request import CheckRequest, Origin
@@ -200,6 +200,7 @@ def _require_unambiguous_names(values: Mapping[str, Any], folder: Path, places: 
     for key, name in (("model", values["model"]), *(("with", name) for name in values.get("with", ()))):
         try:
             require_unambiguous(name, folder)
+            require_same_module(name, folder)
         except ModelError as error:
             error.place = places[key]
             raise

@@ -19,7 +19,7 @@ from ....traces.stored.steps import title_of
 from ...definitions.model import Definitions
 from ...definitions.parts import digest_of
 from ...loading.bundled import MUTANT_PREFIX
-from ...loading.model import load
+from ...loading.model import list_model_classes, load
 from ...loading.model_errors import convert_model_errors
 from ...reporting.formats import ChangeReview, NextStep, ReportCase, WeakeningReport
 from ...runtime.cache import caching_on_disk
@@ -211,7 +211,7 @@ def _list_abandoned(old: ConfiguredCheck, new: ConfiguredCheck) -> Iterator[Weak
     """Yield the models and candidate changes that still exist, but that the check has given up for others."""
     model = type(new.protocol())
     with new.imported.activate():
-        checked = {base for cls in (model, *cluster_classes(model).values()) for base in cls.__mro__}
+        checked = set(list_model_classes(model))
     attempts: list[tuple[str, tuple[str, ...]]] = [(old.asked.model, ())]
     attempts += [(new.asked.model, (candidate,)) for candidate in old.asked.candidates]
     for name, candidates in attempts:
