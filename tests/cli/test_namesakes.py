@@ -125,15 +125,16 @@ def test_an_installed_copy_does_not_replace_the_project(folder):
 
 
 def test_a_second_conftest_leaves_the_modules_as_the_tests_have_set_them(folder, monkeypatch):
-    write_project(folder, 2)
-    (folder / "quorate.toml").write_text(CHECK.format("levels.py"))
-    (folder / "tests").mkdir()
-    for where in (folder, folder / "tests"):
+    project = folder / "project"  # without the counter.py that other tests have imported
+    write_project(project, 2)
+    (project / "quorate.toml").write_text(CHECK.format("levels.py"))
+    (project / "tests").mkdir()
+    for where in (project, project / "tests"):
         (where / "conftest.py").write_text("import limits\nlimits.TOP = 3\n")
     monkeypatch.delitem(sys.modules, "conftest", raising=False)
-    with importable_from(folder), importable_from(folder / "tests"):
+    with importable_from(project), importable_from(project / "tests"):
         importlib.import_module("conftest")
-    (entry,) = load_configuration(folder).entries
+    (entry,) = load_configuration(project).entries
     assert entry.protocol().highest == 3
 
 
