@@ -125,14 +125,14 @@ def test_an_installed_copy_does_not_replace_the_project(folder):
 
 
 def test_a_second_conftest_leaves_the_modules_as_the_tests_have_set_them(folder, monkeypatch):
-    project = folder / "project"  # without the counter.py that other tests have imported
+    project = folder / "project"  # no name in it may be that of a module which this suite has imported
     write_project(project, 2)
     (project / "quorate.toml").write_text(CHECK.format("levels.py"))
-    (project / "tests").mkdir()
-    for where in (project, project / "tests"):
+    (project / "unit").mkdir()
+    for where in (project, project / "unit"):
         (where / "conftest.py").write_text("import limits\nlimits.TOP = 3\n")
     monkeypatch.delitem(sys.modules, "conftest", raising=False)
-    with importable_from(project), importable_from(project / "tests"):
+    with importable_from(project), importable_from(project / "unit"):
         importlib.import_module("conftest")
     (entry,) = load_configuration(project).entries
     assert entry.protocol().highest == 3
